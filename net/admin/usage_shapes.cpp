@@ -57,27 +57,36 @@ void write_period(json_writer& w, std::int64_t now_unix_ms) {
   w.member("period_end", format_rfc3339(next_utc_month_ms(now_unix_ms)));
 }
 
+quota_sections quota_sections_of(const tenant_limits& limits, const tenant_record& account) {
+  const auto& quota = limits.quota;
+  const auto& now = account.now;
+  quota_sections text;
+  json_writer storage(text.storage), vectors(text.vectors), collections(text.collections), graph(text.graph), rates(text.rate_limits);
+  write_limit(storage.begin_object(), quota.bytes, now.bytes);
+  storage.member("usage_percent", usage_percent(now.bytes, quota.bytes));
+  storage.member("can_allocate", !quota.no_growth && has_room(quota.bytes, now.bytes)).end_object();
+  write_limit(vectors.begin_object(), quota.points, now.points);
+  vectors.member("can_insert", !quota.no_growth && has_room(quota.points, now.points)).end_object();
+  write_limit(collections.begin_object(), quota.collections, now.collections);
+  collections.member("can_create", !quota.no_growth && has_room(quota.collections, now.collections)).end_object();
+  write_limit(graph.begin_object().key("nodes").begin_object(), quota.graph.nodes, now.graph.nodes);
+  write_limit(graph.end_object().key("relationships").begin_object(), quota.graph.relationships, now.graph.relationships);
+  write_limit(graph.end_object().key("storage").begin_object(), quota.graph.bytes, now.graph.bytes);
+  graph.end_object().end_object();
+  write_rate(rates.begin_object(), "requests_per_minute", limits.rates.per_minute);
+  write_rate(rates, "requests_per_hour", limits.rates.per_hour);
+  write_rate(rates, "requests_per_day", limits.rates.per_day);
+  rates.end_object();
+  return text;
+}
+
 void write_quota(json_writer& w, const tenant_id& tenant, const tenant_limits& limits, const tenant_record& account,
                  std::int64_t now_unix_ms) {
   const auto& quota = limits.quota;
-  const auto& now = account.now;
-  w.begin_object().member("tenant_id", to_string(tenant));
-  w.key("storage").begin_object();
-  write_limit(w, quota.bytes, now.bytes);
-  w.member("usage_percent", usage_percent(now.bytes, quota.bytes));
-  w.member("can_allocate", !quota.no_growth && has_room(quota.bytes, now.bytes)).end_object().key("vectors").begin_object();
-  write_limit(w, quota.points, now.points);
-  w.member("can_insert", !quota.no_growth && has_room(quota.points, now.points)).end_object().key("collections").begin_object();
-  write_limit(w, quota.collections, now.collections);
-  w.member("can_create", !quota.no_growth && has_room(quota.collections, now.collections)).end_object();
-  write_limit(w.key("graph").begin_object().key("nodes").begin_object(), quota.graph.nodes, now.graph.nodes);
-  write_limit(w.end_object().key("relationships").begin_object(), quota.graph.relationships, now.graph.relationships);
-  write_limit(w.end_object().key("storage").begin_object(), quota.graph.bytes, now.graph.bytes);
-  w.end_object().end_object().key("rate_limits").begin_object();
-  write_rate(w, "requests_per_minute", limits.rates.per_minute);
-  write_rate(w, "requests_per_hour", limits.rates.per_hour);
-  write_rate(w, "requests_per_day", limits.rates.per_day);
-  w.end_object().key("monthly").begin_object();
+  const auto sections = quota_sections_of(limits, account);
+  w.begin_object().member("tenant_id", to_string(tenant)).member_raw("storage", sections.storage);
+  w.member_raw("vectors", sections.vectors).member_raw("collections", sections.collections);
+  w.member_raw("graph", sections.graph).member_raw("rate_limits", sections.rate_limits).key("monthly").begin_object();
   write_limit(w, quota.requests_per_month, account.month == utc_month(now_unix_ms) ? account.month_requests : 0);
   write_period(w, now_unix_ms);
   w.end_object().member("source", name_of(limits.origin));

@@ -98,15 +98,20 @@ answer delete_node(graph_context& c) {
   });
 }
 
+result<void> add_relationship(rest::decoder& body, gq::graph& g, gq::graph_writer& writer, json_writer& w) {
+  const auto type = body.text({"rel_type"});
+  const auto properties = read_properties(body);
+  const auto source = entity_in(body, "source_id", g);
+  const auto target = entity_in(body, "target_id", g);
+  if (body.failed()) return {};
+  if (!source || !target) return source ? target.error() : source.error();
+  w.member("rel_id", writer.create_relationship(writer.intern(type), *source, *target, properties).id());
+  return {};
+}
+
 answer create_relationship(graph_context& c) {
   return edit_graph(c, [](rest::decoder& body, gq::graph& g, gq::graph_writer& writer, json_writer& w) -> result<void> {
-    const auto type = body.text({"rel_type"});
-    const auto properties = read_properties(body);
-    const auto source = entity_in(body, "source_id", g);
-    const auto target = entity_in(body, "target_id", g);
-    if (body.failed()) return {};
-    if (!source || !target) return source ? target.error() : source.error();
-    w.member("rel_id", writer.create_relationship(writer.intern(type), *source, *target, properties).id());
+    if (auto added = add_relationship(body, g, writer, w); !added) return added;
     w.member("message", "Relationship created");
     return {};
   });

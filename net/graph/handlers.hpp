@@ -13,6 +13,9 @@ struct graph_services {
 };
 using graph_context = rest::context_with<graph_services>;
 
+/// `version` is the node's.
+graph_services services_of(std::string_view version);
+
 // cypher.cpp
 answer execute_cypher(graph_context& c);
 answer begin_transaction(graph_context& c);
@@ -51,5 +54,24 @@ answer read_graph(graph_context& c, json_reader read);
 result<void> require_no_options(graph_context& c, std::string_view advice);
 /// `changes_indexes`: it may create or drop a vector index.
 answer edit_graph(graph_context& c, json_editor edit, bool changes_indexes = false);
+
+// What the handlers share with agent_tools.cpp. A graph operation encodes its result inside its job.
+answer respond_with(ops::reply<std::string> encoding);
+ops::reply<std::string> run_read(graph_context& c, json_reader read);
+ops::reply<std::string> run_edit(graph_context& c, rest::json_members members, json_editor edit,
+                                 bool changes_indexes = false);
+ops::reply<std::string> graph_statistics(graph_context& c);
+/// A `json_editor` that writes `rel_id`.
+result<void> add_relationship(rest::decoder& body, gq::graph& g, gq::graph_writer& writer, json_writer& w);
+
+/// The result of one statement of a traversal.
+struct stage {
+  std::vector<std::string> columns;
+  gq::value rows;  ///< a list of lists
+  double ms = 0;
+};
+using traversal_encoder = std::string (*)(const gq::graph& g, const stage& hits, const stage& expanded,
+                                          const stage& filtered);
+ops::reply<std::string> run_traversal(graph_context& c, rest::json_members members, traversal_encoder encode);
 
 }  // namespace waggle::graph_front

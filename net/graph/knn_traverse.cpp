@@ -24,7 +24,7 @@ struct traversal {
   gq::value_map parameters;
 };
 
-result<traversal> read_traversal(json_value json, std::uint64_t k_max) {
+result<traversal> read_traversal(rest::json_members json, std::uint64_t k_max) {
   rest::decoder body(json);
   traversal out;
   out.label = body.text({"label"});
@@ -92,12 +92,6 @@ std::string filter_text(const traversal& wanted, const std::vector<std::string>&
   for (const auto& key : wanted.order_by) text += key + "\n, ";
   return text + "score DESC LIMIT " + std::to_string(wanted.limit);
 }
-
-struct stage {
-  std::vector<std::string> columns;
-  gq::value rows;  ///< a list of lists
-  double ms = 0;
-};
 
 class stage_runner {
  public:
@@ -173,7 +167,7 @@ result<void> authorize_scan(const graph_context& c) {
 }
 
 result<std::string> traverse(const stage_runner& stages, const gq::graph& g, const traversal& wanted,
-                             const result<void>& may_scan) {
+                             const result<void>& may_scan, traversal_encoder encode) {
   if (const auto indexed = check_vector_index(g, wanted); !indexed) return indexed.error();
   gq::value_map query{
       {"label", gq::value::string(wanted.label)}, {"vector", wanted.vector}, {"k", gq::value::integer(wanted.k)}};
@@ -184,7 +178,7 @@ result<std::string> traverse(const stage_runner& stages, const gq::graph& g, con
   if (!expanded) return expanded.error();
   const auto filtered = stages.run(filter_text(wanted, expanded->columns), wanted.parameters, expanded->rows, may_scan);
   if (!filtered) return filtered.error();
-  return traversal_body(g, *hits, *expanded, *filtered);
+  return encode(g, *hits, *expanded, *filtered);
 }
 
 }  // namespace
@@ -192,6 +186,11 @@ result<std::string> traverse(const stage_runner& stages, const gq::graph& g, con
 answer knn_traverse(graph_context& c) {
   const auto body = co_await rest::read_body(c);
   if (!body) co_return body.error();
+  auto running = respond_with(run_traversal(c, body->root(), traversal_body));
+  co_return co_await std::move(running);
+}
+
+ops::reply<std::string> run_traversal(graph_context& c, rest::json_members members, traversal_encoder encode) {
   auto session = co_await ops::graph_session::open(c);
   if (!session) co_return session.error();
   const auto version = co_await session->committed();
@@ -200,18 +199,18 @@ answer knn_traverse(graph_context& c) {
   if (!points) co_return points.error();
   const auto may_scan = authorize_scan(c);
   const auto work = [&]() -> result<std::string> {
-    const auto wanted = read_traversal(body->root(), c.config.limits.search_limit_max);
+    const auto wanted = read_traversal(members, c.config.limits.search_limit_max);
     if (!wanted) return wanted.error();
     const auto g = gq::memory_graph::fork((*version)->data);
     const gq::graph_changes unchanged;
     gq::candidate_source nearest;
     if (*points) nearest = ops::vector_candidates{**points, **version, unchanged};
-    return traverse(stage_runner(*session, c.procedures, *g, std::move(nearest)), *g, *wanted, may_scan);
+    return traverse(stage_runner(*session, c.procedures, *g, std::move(nearest)), *g, *wanted, may_scan, encode);
   };
   auto response = co_await session->compute({}, ops::query_phase::runtime, work);
   if (!response) co_return response.error();
   c.scope.saw_results(0, 0);
-  co_return rest::json_response(std::move(*response));
+  co_return response;
 }
 
 }  // namespace waggle::graph_front

@@ -4,6 +4,7 @@
 
 #include "net/bolt/packstream.hpp"
 #include "net/bolt/wire.hpp"
+#include "net/graph/agent_tools.hpp"
 #include "net/graph/json_values.hpp"
 
 namespace waggle::graph_front {
@@ -57,6 +58,33 @@ std::string json_body(const ops::statement_summary& summary, std::string_view ro
   return out;
 }
 
+/// A line for each row, so that the list can be cut without parsing it.
+void append_tool_row(std::string& rows, const graph_query::graph& g, std::span<const graph_query::value> row) {
+  if (rows.size() > tool_result_bytes_max) return;
+  append_json_row(rows, g, row);
+  rows += '\n';
+}
+
+std::string tool_body(const ops::statement_summary& summary, std::string_view rows) {
+  std::string out;
+  json_writer w(out);
+  w.begin_object().member("columns", summary.columns).member("row_count", summary.row_count);
+  w.key("stats").begin_object();
+  for (const auto& [name, counter] : counter_names) w.member(name, summary.counters.*counter);
+  w.end_object().key("rows").begin_array();
+  auto shown = decltype(summary.row_count){0};
+  for (; !rows.empty(); ++shown) {
+    const auto row = rows.substr(0, rows.find('\n'));
+    if (out.size() + row.size() > tool_result_bytes_max) break;
+    out += row;
+    rows.remove_prefix(row.size() + 1);
+  }
+  w.end_array();
+  if (shown < summary.row_count) w.member("truncated", true);
+  w.end_object();
+  return out;
+}
+
 std::string packstream_body(const ops::statement_summary& summary, std::string_view rows) {
   std::string out;
   out.reserve(rows.size() + 256);
@@ -77,6 +105,7 @@ std::string packstream_body(const ops::statement_summary& summary, std::string_v
 }  // namespace
 
 constinit const ops::result_format json_results{append_json_row, json_body};
+constinit const ops::result_format tool_results{append_tool_row, tool_body};
 constinit const ops::result_format packstream_results{bolt::pack_list, packstream_body};
 
 }  // namespace waggle::graph_front

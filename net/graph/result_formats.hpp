@@ -5,6 +5,8 @@
 namespace waggle::graph_front {
 
 extern const ops::result_format json_results;
+/// For an agent: the rows end at `tool_result_bytes_max`.
+extern const ops::result_format tool_results;
 /// A map with the members of the JSON but `rows`, and then a list for each row.
 extern const ops::result_format packstream_results;
 

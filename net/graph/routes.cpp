@@ -50,9 +50,17 @@ constinit const rest::route_group<graph_context> graph_routes = {
 
 }  // namespace
 
-void add_routes(rest::route_table& table, const std::string& version) {
-  static const gq::procedure_catalog procedures(version);  // cached plans refer to it
-  table.add(graph_routes, {procedures});
+graph_services services_of(std::string_view version) {
+  static const gq::procedure_catalog procedures{std::string(version)};  // cached plans refer to it
+  return {procedures};
+}
+
+void add_routes(rest::route_table& table, const std::string& version) { table.add(graph_routes, services_of(version)); }
+
+answer respond_with(ops::reply<std::string> encoding) {
+  auto text = co_await std::move(encoding);
+  if (!text) co_return text.error();
+  co_return rest::json_response(std::move(*text));
 }
 
 result<void> require_no_options(graph_context& c, std::string_view advice) {
@@ -63,7 +71,9 @@ result<void> require_no_options(graph_context& c, std::string_view advice) {
   return failure::validation("body", "must be empty; " + std::string(advice));
 }
 
-answer read_graph(graph_context& c, json_reader read) {
+answer read_graph(graph_context& c, json_reader read) { return respond_with(run_read(c, std::move(read))); }
+
+ops::reply<std::string> run_read(graph_context& c, json_reader read) {
   auto session = co_await ops::graph_session::open(c);
   if (!session) co_return session.error();
   const ops::graph_session::reader reader = [&read](const graph_version_ptr& version) -> result<std::string> {
@@ -73,18 +83,21 @@ answer read_graph(graph_context& c, json_reader read) {
     w.end_object();
     return out;
   };
-  auto response = co_await session->read(reader);
-  if (!response) co_return response.error();
-  co_return rest::json_response(std::move(*response));
+  co_return co_await session->read(reader);
 }
 
 answer edit_graph(graph_context& c, json_editor edit, bool changes_indexes) {
   const auto body = co_await rest::read_body(c, c.http().method == "DELETE");
   if (!body) co_return body.error();
+  auto editing = respond_with(run_edit(c, body->root(), std::move(edit), changes_indexes));
+  co_return co_await std::move(editing);
+}
+
+ops::reply<std::string> run_edit(graph_context& c, rest::json_members members, json_editor edit, bool changes_indexes) {
   auto session = co_await ops::graph_session::open(c);
   if (!session) co_return session.error();
   const ops::graph_session::editor editor = [&](gq::graph& g, const graph_version&) -> result<ops::graph_edit> {
-    rest::decoder fields(body->root());
+    rest::decoder fields(members);
     gq::graph_writer writer(g);
     std::string out;
     json_writer w(out);
@@ -97,7 +110,7 @@ answer edit_graph(graph_context& c, json_editor edit, bool changes_indexes) {
   auto response = co_await session->write(editor);
   if (!response) co_return response.error();
   if (changes_indexes) co_await session->finish_rewrite();
-  co_return rest::json_response(std::move(*response));
+  co_return response;
 }
 
 }  // namespace waggle::graph_front

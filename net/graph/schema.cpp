@@ -149,7 +149,9 @@ answer drop_index(graph_context& c) {
   return edit_graph(c, drop, true);
 }
 
-answer graph_stats(graph_context& c) {
+answer graph_stats(graph_context& c) { return respond_with(graph_statistics(c)); }
+
+ops::reply<std::string> graph_statistics(graph_context& c) {
   const auto account = co_await c.db.account(c.scope);
   if (!account) co_return account.error();
   json_reader read = [&](const gq::graph& g, json_writer& w) {
@@ -165,7 +167,7 @@ answer graph_stats(graph_context& c) {
     w.end_object();
     return result<void>();
   };
-  co_return co_await read_graph(c, std::move(read));
+  co_return co_await run_read(c, std::move(read));
 }
 
 answer delete_graph(graph_context& c) {

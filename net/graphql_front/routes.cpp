@@ -2,10 +2,11 @@
 #include "graphql/answer.hpp"
 #include "net/graphql_front/exchange.hpp"
 #include "net/graphql_front/page.hpp"
-#include "net/graphql_front/resolvers.hpp"
+#include "net/graphql_front/root_fields.hpp"
 #include "net/graphql_front/served_schema.hpp"
 #include "net/http/error_body.hpp"
 #include "net/rest/front_metrics.hpp"
+#include "net/rest/route_caller.hpp"
 #include "net/rest/shapes.hpp"
 #include "net/rest/step_rights.hpp"
 
@@ -44,10 +45,9 @@ boost::asio::awaitable<bool> may_do_all(handler_context& c, const graphql::plan&
   bool may = true;
   for (const auto& field : plan.fields) {
     if (field.definition->name == "__typename") continue;
-    const auto& resolver = resolver_of(field.definition->name);
-    const auto call = call_of(c.routes.table(), resolver, field.arguments);
+    const auto call = call_of(c, field);
     if (!call) continue;  // it fails when its turn comes
-    const auto& to = *c.routes.table().match(call->method, call->segments).found;
+    const auto& to = *route_of(c, *call).value();
     const auto collection = c.scope.bare_name(collection_named_by(field.arguments));
     if (const auto admitted = co_await authorize_step(c, to, collection); !admitted) {
       co_await c.routes.refused(c, to, admitted.error().code, collection);
@@ -58,28 +58,19 @@ boost::asio::awaitable<bool> may_do_all(handler_context& c, const graphql::plan&
   co_return may;
 }
 
-bool is_next_cursor(const graphql::planned_field& field) { return field.definition->name == "nextCursor"; }
-
 /// False when the answer has no data any more.
-boost::asio::awaitable<bool> resolve(handler_context& c, const graphql::planned_field& field, bool changes, graphql::answer_writer& out) {
-  const auto& resolver = resolver_of(field.definition->name);
-  auto call = call_of(c.routes.table(), resolver, field.arguments);
+boost::asio::awaitable<bool> resolve(graphql_context& c, const graphql::planned_field& field, graphql::answer_writer& out) {
+  const auto call = call_of(c, field);
   if (!call) co_return out.add(field, told(c, call.error()));
-  auto asked = std::move(*call);
-  // Only a client that reads the cursor can tell that a page has ended early.
-  if (std::ranges::any_of(field.selections, is_next_cursor)) asked.parameters.push_back({"cursor", ""});
-  const auto answer = co_await c.routes.call(c, std::move(asked));
-  if (!answer) co_return out.add(field, told(c, answer.error()));
-  if (!changes)  // the route's answer is parsed and copied
-    if (const auto room = c.scope.reserve_answer(out.bytes() + 2 * answer->body.size()); !room) co_return out.add(field, room.error());
-  json_parser parser;
-  auto found = parser.parse(answer->body);
-  if (!found) co_return out.add(field, failure(ec::internal_error));
-  if (!resolver.part.empty()) found = (*found)[resolver.part];
-  co_return out.add(field, *found);
+  const typed_body<graphql::output> body = [&](handler_context& admitted) {
+    return root_field_of(field).run({admitted, c, field, out.bytes()});
+  };
+  const auto value = co_await run_operation(c, *call, body);
+  if (!value) co_return out.add(field, told(c, value.error()));
+  co_return out.add(field, *value);
 }
 
-answer graphql_route(handler_context& c) {
+answer graphql_route(graphql_context& c) {
   const auto& config = c.config.graphql;
   if (!config.enabled) co_return failure(ec::route_not_found);
   c.http().protocol = "graphql";
@@ -120,7 +111,7 @@ answer graphql_route(handler_context& c) {
     const auto& root = *served.types.root(plan->kind);
     for (const auto& field : plan->fields) {
       if (out.add_known(field, root)) continue;
-      const bool goes_on = co_await resolve(c, field, changes, out);
+      const bool goes_on = co_await resolve(c, field, out);
       if (!goes_on) break;
     }
   }
@@ -128,7 +119,7 @@ answer graphql_route(handler_context& c) {
   co_return text_response(out.take(), 200, *type);
 }
 
-answer graphql_page_route(handler_context& c) {
+answer graphql_page_route(graphql_context& c) {
   if (!c.config.graphql.enabled || !c.config.graphql.graphiql) co_return failure(ec::route_not_found);
   auto response = text_response(std::string(graphql_page()), 200, "text/html; charset=utf-8");
   response.headers.push_back({"Content-Security-Policy", std::string(graphql_page_policy())});
@@ -141,18 +132,18 @@ http_response graphql_refusal(const failure& why, const http_request& request) {
   return response;
 }
 
+}  // namespace
+
 // clang-format off
-constinit const route_group<handler_context> graphql_routes = {
+constinit const route_group<graphql_context> graphql_routes = {
     {"POST", "/graphql", needs::identity, "graphql", graphql_route, "Run a GraphQL operation", R"({"query":"{ collections { name vectorCount } }"})"},
     {"GET", "/graphql", needs::identity, "graphql", graphql_route, "Run a GraphQL query given in URL parameters", R"({"query":"{ collections { name } }"})"},
     {"GET", "/graphiql", needs::identity, "graphql", graphql_page_route, "GraphQL query editor", ""},
 };
 // clang-format on
 
-}  // namespace
-
-void add_graphql_routes(route_table& table) {
-  table.add(graphql_routes);
+void add_graphql_routes(route_table& table, const graphql_services& services) {
+  table.add(graphql_routes, services);
   for (const auto* segment : {"graphql", "graphiql"}) table.set_error_writer(segment, graphql_refusal);
 }
 

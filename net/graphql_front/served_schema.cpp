@@ -82,6 +82,35 @@ input SearchInput {
   "Omits results with a lower score" scoreThreshold: Float
   "Results to skip" offset: Int
 }
+enum QueryMode { "BM25, or a sparse vector" KEYWORD "Vector similarity" SEMANTIC "Both, fused" HYBRID }
+"{} takes the defaults"
+input RerankInput { provider: String candidates: Int "The payload field to read" field: String query: String }
+"The members of POST /collections/{name}/query"
+input QueryInput {
+  collection: String!
+  text: String
+  vector: [Float!]
+  "The named vector to search by" using: String
+  "Instead of vector: {indices, values}, or a list of vectors" namedVector: JSON
+  "{indices, values}, instead of the text's words" sparse: JSON
+  sparseUsing: String
+  mode: QueryMode
+  "Weight of the vector in a hybrid query" alpha: Float
+  "Conditions on the payload: must, should, must_not" filter: JSON
+  "At most 1000; with groupBy it counts groups" limit: Int = 10
+  offset: Int
+  "Omits results with a lower score before reranking" threshold: Float
+  rerank: RerankInput
+  "From 0 to 1" diversity: Float
+  "A payload path" groupBy: String
+  groupSize: Int
+  "Payload paths to return; all if left out" payloadFields: [String!]
+  ef: Int
+  exact: Boolean
+}
+"Vectors are read only if they are selected"
+type QueryHit { id: String! score: Float! "Its value of groupBy" group: JSON payload: JSON vector: [Float!] namedVectors: JSON distance: Float }
+type QueryResult { results: [QueryHit!]! mode: QueryMode! }
 input CreateCollectionInput {
   name: String!
   dimension: Int!
@@ -103,6 +132,7 @@ type Query {
   collection(name: String!): GqlCollection
   vector(collection: String!, id: String!): GqlVector
   "A page of a collection's points" vectors(input: VectorsInput!): GqlVectorPage!
+  "Keyword, semantic or hybrid search, with reranking and grouping" query(input: QueryInput!): QueryResult!
   "Vector search or text search" search(input: SearchInput!): [GqlSearchResult!]!
   stats: GqlStats!
   quota: GqlQuota!
@@ -118,48 +148,10 @@ type Mutation {
 }
 )";
 
-/// Fields whose value the native routes call otherwise (rest.md §1).
-constexpr std::pair<std::string_view, std::string_view> sources[] = {
-    {"GqlVector.namedVectors", "named_vectors"},
-    {"GqlSearchResult.namedVectors", "named_vectors"},
-    {"GqlHnswConfig.efConstruction", "ef_construction"},
-    {"GqlHnswConfig.efSearch", "ef_search"},
-    {"GqlCollectionConfig.metric", "similarity_metric"},
-    {"GqlCollectionConfig.hnswConfig", "hnsw"},
-    {"GqlCollectionConfig.quantization", "quantization.type"},
-    {"GqlCollectionConfig.storageType", "storage_type"},
-    {"GqlCollectionConfig.shardingEnabled", "sharding.enabled"},
-    {"GqlCollectionConfig.shardCount", "sharding.shard_count"},
-    {"GqlCollectionConfig.graphEnabled", "graph.enabled"},
-    {"GqlCollection.tenantId", "owner_id"},
-    {"GqlCollection.createdAt", "created_at"},
-    {"GqlCollection.updatedAt", "updated_at"},
-    {"GqlCollection.vectorCount", "vector_count"},
-    {"GqlCollection.documentCount", "document_count"},
-    {"GqlCollection.sizeBytes", "size_bytes"},
-    {"GqlCollection.config", ""},
-    {"GqlVector.dimension", "dimension|#data"},
-    {"GqlVectorPage.items", "vectors"},
-    {"GqlVectorPage.totalCount", "total"},
-    {"GqlVectorPage.hasNextPage", "?next_cursor"},
-    {"GqlVectorPage.nextCursor", "next_cursor"},
-    {"GqlStats.collectionCount", "total_collections"},
-    {"GqlStats.totalVectors", "total_vectors"},
-    {"GqlStats.uptimeSeconds", "uptime_seconds"},
-    {"GqlStats.memoryUsageBytes", "memory_usage_bytes"},
-    {"GqlQuota.rateLimits", "rate_limits"},
-};
-
-graphql::schema bound_types() {
-  auto types = graphql::schema::read(definitions);
-  for (const auto& [field, member] : sources) types->bind(field, member);
-  return std::move(*types);
-}
-
 }  // namespace
 
 const served_schema& graphql_schema() {
-  static const served_schema made(bound_types());
+  static const served_schema made(std::move(*graphql::schema::read(definitions)));
   return made;
 }
 

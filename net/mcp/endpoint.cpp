@@ -1,6 +1,6 @@
 // The endpoint /mcp (contract mcp.md): from an HTTP request to JSON-RPC messages, and back.
 //
-//   accepted types ─▶ JSON ─▶ which revision ─▶ session ─▶ method ─▶ routes of the one table
+//   accepted types ─▶ JSON ─▶ which revision ─▶ session ─▶ method ─▶ typed operations
 #include <algorithm>
 #include <boost/asio/this_coro.hpp>
 
@@ -27,6 +27,12 @@ std::string_view capabilities(const turn& t) {
 }
 constexpr std::string_view instructions =
     "A vector database. list_collections lists the collections; search finds points in a collection by text or vector, and takes a payload filter; insert_text adds a text that is searchable immediately. execute_cypher queries and changes the property graph. Errors name the invalid argument and what it must be.";
+constexpr std::string_view core_instructions =
+    "A search database. A collection holds points: texts or vectors, each with an id and a JSON payload. A text is "
+    "stored as payload.content. Begin with list_collections. Errors say what to change.";
+std::string_view instructions_for(const turn& t) {
+  return tool_set_of(t.c) == tool_set::core ? core_instructions : instructions;
+}
 
 /// What goes back for one message. An empty body: nothing is said.
 struct reply {
@@ -75,7 +81,7 @@ rpc_result initialize(const turn& t, std::string& session) {
   session = c.state.sessions.open(c.scope.who().tenant(), owner_of(*c.who), agreed, now_s(), limits_of(c));
   std::string out;
   json_writer(out).begin_object().member("protocolVersion", agreed.name).member_raw("capabilities", capabilities(t))
-      .member_raw("serverInfo", implementation(c)).member("instructions", instructions).end_object();
+      .member_raw("serverInfo", implementation(c)).member("instructions", instructions_for(t)).end_object();
   return out;
 }
 
@@ -84,7 +90,7 @@ std::string discovery(const turn& t) {
   json_writer w(out);
   w.begin_object().key("supportedVersions").begin_array().value(stateless_revision);
   for (const auto name : session_revisions) w.value(name);
-  w.end_array().member_raw("capabilities", capabilities(t)).member("instructions", instructions);
+  w.end_array().member_raw("capabilities", capabilities(t)).member("instructions", instructions_for(t));
   w.member("ttlMs", 3'600'000).member("cacheScope", "public").end_object();
   return out;
 }
@@ -128,7 +134,7 @@ void note(endpoint_context& c, const message& told) {
 /// invents must not count: it could choose a fresh history, or another tenant's.
 handler_ticket ticket_for(const turn& t) {
   const auto tool_name = t.asked.params["name"];
-  const tool* known = t.asked.method == "tools/call" && tool_name.is_string() ? find_tool(tool_name.as_string()) : nullptr;
+  const tool* known = t.asked.method == "tools/call" && tool_name.is_string() ? find_tool(tool_set_of(t.c), tool_name.as_string()) : nullptr;
   const std::string_view function = known ? known->name : std::string_view("mcp");
   return handler_ticket(t.c.db.rt(), t.c.scope.who().tenant(), function, t.c.http().body.size());
 }
@@ -282,6 +288,8 @@ rest::answer mcp_message(endpoint_context& c) {
   if (!accepted.json && !accepted.events) co_return failure(ec::not_acceptable, "Accept must allow application/json or text/event-stream");
   if (c.http().body.size() > body_bytes_max) co_return failure(ec::payload_too_large, "The message exceeds 4 MiB");
   if (c.http().parameter("error_codes") && !wants_unreserved_codes(c.http())) co_return failure::validation("error_codes", "must be unreserved, or left out");
+  if (const auto set = c.http().parameter("tools"); set && set != "core" && set != "all")
+    co_return failure::validation("tools", "must be core or all");
   c.http().protocol = "mcp";
   c.who = with_rights_of_mcp(c.who, c.config.mcp);
   set_deadline(c);

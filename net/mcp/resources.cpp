@@ -2,11 +2,14 @@
 #include <algorithm>
 #include <charconv>
 
+#include "actors/operations/point_reads.hpp"
 #include "base/text_out.hpp"
 #include "net/http/target.hpp"
 #include "net/mcp/refusal.hpp"
 #include "net/mcp/turn.hpp"
-#include "net/rest/route_caller.hpp"
+#include "net/rest/collection_calls.hpp"
+#include "net/rest/operation_call.hpp"
+#include "net/rest/shapes.hpp"
 
 namespace waggle::mcp {
 namespace {
@@ -51,9 +54,26 @@ rpc_error no_such_resource(const turn& t, std::string_view uri) {
   return e;
 }
 
-boost::asio::awaitable<result<http_response>> ask(const turn& t, std::vector<std::string> path, std::vector<http_parameter> parameters) {
-  rest::route_call call{"mcp", "GET", std::move(path), {}, std::move(parameters), false, {}};
-  co_return co_await t.c.routes.call(t.c, std::move(call));
+ops::reply<std::string> collection_resource(rest::handler_context& c) {
+  const auto found = co_await rest::describe_collection(c, c.scope.path_value(0));
+  if (!found) co_return found.error();
+  co_return rest::collection_document(*found);
+}
+
+ops::reply<std::string> point_resource(rest::handler_context& c) {
+  const auto id = point_id::parse(c.scope.path_value(1));
+  if (!id) co_return id.error();
+  const auto found = co_await ops::get_point(c, c.scope.path_value(0), id->str());
+  if (!found) co_return found.error();
+  std::string out;
+  json_writer w(out);
+  rest::write_vector(w, found->record, found->collection->record().config, found->chunk_ids);
+  co_return out;
+}
+
+rest::operation_call resource_call(const std::vector<std::string>& path) {
+  if (path.size() == 2) return {"mcp", "GET", "/collections/{name}", {path[1]}};
+  return {"mcp", "GET", "/collections/{name}/vectors/{id}", {path[1], path[3]}};
 }
 
 }  // namespace
@@ -61,26 +81,23 @@ boost::asio::awaitable<result<http_response>> ask(const turn& t, std::vector<std
 rpc_answer list_resources(const turn& t) {
   const auto offset = read_cursor(t.asked.params["cursor"]);
   if (!offset) co_return bad_params("cursor: is not a cursor of this server");
-  std::vector<std::string> path{"collections"};
-  std::vector<http_parameter> page{{"offset", std::to_string(*offset)}, {"limit", std::to_string(page_items)}};
-  auto answer = co_await ask(t, std::move(path), std::move(page));
-  if (!answer) co_return error_of(answer.error(), t.c.http().correlation_id, "resources/list");
-  json_parser parser;
-  const auto json = parser.parse(answer->body);
-  if (!json) co_return error_of(json.error(), t.c.http().correlation_id, "resources/list");
+  const rest::operation_call call{"mcp", "GET", "/collections"};
+  const rest::typed_body<std::vector<collection_summary>> list = [](rest::handler_context& c) { return c.db.list(c.scope); };
+  const auto all = co_await rest::run_operation(t.c, call, list);
+  if (!all) co_return error_of(all.error(), t.c.http().correlation_id, "resources/list");
+  const auto end = std::min(std::min(*offset, all->size()) + page_items, all->size());
   std::string out;
   json_writer w(out);
   w.begin_object().key("resources").begin_array();
-  for (const auto element : (*json)["collections"].as_array()) {
-    const json_value collection(element);
-    const auto name = collection["name"].as_string();
+  for (auto i = *offset; i < end; ++i) {
+    const auto& config = (*all)[i].record.config;
+    const auto& name = config.name;
     w.begin_object().member("uri", std::string(root) + percent_encode(name)).member("name", name);
-    if (const auto about = collection["description"].as_string(); !about.empty()) w.member("description", about);
+    if (!config.description.empty()) w.member("description", config.description);
     w.member("mimeType", "application/json").end_object();
   }
   w.end_array();
-  std::uint64_t total = 0;
-  if ((*json)["total"].get_uint64(total) && *offset + page_items < total) w.member("nextCursor", std::to_string(*offset + page_items));
+  if (end < all->size()) w.member("nextCursor", std::to_string(end));
   if (t.rev.stateless()) out.append(",").append(list_hints);
   w.end_object();
   co_return out;
@@ -98,14 +115,15 @@ rpc_answer read_resource(const turn& t) {
   if (!uri.is_string()) co_return bad_params("uri: must be a string");
   auto path = path_of(uri.as_string());
   if (!path) co_return no_such_resource(t, uri.as_string());
-  std::vector<http_parameter> none;
-  auto answer = co_await ask(t, std::move(*path), std::move(none));
+  const auto call = resource_call(*path);
+  const rest::typed_body<std::string> read = path->size() == 2 ? collection_resource : point_resource;
+  const auto answer = co_await rest::run_operation(t.c, call, read);
   if (!answer && info(answer.error().code).http_status == 404) co_return no_such_resource(t, uri.as_string());
   if (!answer) co_return error_of(answer.error(), t.c.http().correlation_id, "resources/read");
   std::string out;
   json_writer w(out);
   w.begin_object().key("contents").begin_array().begin_object().member("uri", uri.as_string());
-  w.member("mimeType", "application/json").member("text", answer->body).end_object().end_array();
+  w.member("mimeType", "application/json").member("text", *answer).end_object().end_array();
   if (t.rev.stateless()) w.member("ttlMs", 0).member("cacheScope", "private");
   w.end_object();
   co_return out;

@@ -16,6 +16,12 @@ bool is_of_type(const json_value& value, std::string_view type) {
   return type == "object" && value.is_object();
 }
 
+/// Of several types, the first decides.
+bool is_numeric(const json_value& types) {
+  const auto first = types.is_array() ? json_value(*types.as_array().begin()) : types;
+  return first.is_string() && (first.as_string() == "number" || first.as_string() == "integer");
+}
+
 /// "a string", "a string or an integer".
 std::string in_words(const json_value& types) {
   const auto one = [](std::string_view type) {
@@ -87,8 +93,8 @@ result<void> check_schema(const json_value& schema, const json_value& value, con
   const auto size = static_cast<double>(value.size());
   if (auto fine = check_bounds(schema, "minItems", "maxItems", size, "hold", field); !fine) return fine;
   const auto items = schema["items"];
-  // Of numbers there may be a great many: the route that takes them reads them anyway.
-  if (!items.present() || (items["type"].is_string() && items["type"].as_string() == "number")) return {};
+  // Of numbers there may be a great many: their reader checks them anyway.
+  if (!items.present() || is_numeric(items["type"])) return {};
   std::size_t n = 0;
   for (const auto item : value.as_array())
     if (auto fine = check_schema(items, json_value(item), field + "[" + std::to_string(n++) + "]"); !fine) return fine;

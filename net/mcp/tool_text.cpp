@@ -43,28 +43,35 @@ std::string write_definition(const tool& t, const std::string& input, bool struc
   return out;
 }
 
+/// Only what a model needs, and the hint by which a client decides whether to ask its user.
+std::string write_core_definition(const tool& t, const std::string& input) {
+  std::string out;
+  json_writer w(out);
+  w.begin_object().member("name", t.name).member("description", t.about).member_raw("inputSchema", input);
+  w.key("annotations").begin_object().member("readOnlyHint", t.permission == 'R');
+  if (t.permission != 'R') w.member("destructiveHint", t.destroys);
+  w.member("openWorldHint", false).end_object().end_object();
+  return out;
+}
+
 struct written_tool {
   std::string full, plain;
   std::unique_ptr<json_parser> parser = std::make_unique<json_parser>();
   json_value input;
 };
 
-std::vector<written_tool> write_all() {
-  std::vector<written_tool> all;
-  for (const auto& t : tool_table()) {
-    written_tool w;
-    const auto input = schema_text(t.arguments);
-    w.full = write_definition(t, input, true);
-    w.plain = write_definition(t, input, false);
-    w.input = w.parser->parse(input).value();
-    all.push_back(std::move(w));
-  }
-  return all;
+written_tool write_tool(const tool& t) {
+  written_tool w;
+  const auto input = schema_text(t.arguments);
+  w.full = is_core(t) ? write_core_definition(t, input) : write_definition(t, input, true);
+  w.plain = is_core(t) ? w.full : write_definition(t, input, false);
+  w.input = w.parser->parse(input).value();
+  return w;
 }
 
 const written_tool& written(const tool& t) {
-  static const auto all = write_all();
-  return all[static_cast<std::size_t>(&t - tool_table().data())];
+  static const auto all = by_tool(write_tool);
+  return all.at(&t);
 }
 
 }  // namespace

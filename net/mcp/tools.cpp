@@ -8,9 +8,9 @@
 #include "base/text_out.hpp"
 #include "net/mcp/desk.hpp"
 #include "net/mcp/refusal.hpp"
-#include "net/mcp/tool_call.hpp"
+#include "net/mcp/tool_arguments.hpp"
+#include "net/mcp/tool_result.hpp"
 #include "net/mcp/turn.hpp"
-#include "net/rest/data_request.hpp"
 #include "net/rest/front_metrics.hpp"
 #include "net/rest/request_shape.hpp"
 #include "net/rest/route_caller.hpp"
@@ -20,25 +20,22 @@ namespace {
 
 /// A tool as a route: so that the same check decides about both.
 const rest::route& route_of(const tool& t) {
-  static const auto all = [] {
-    std::vector<rest::route> routes;
-    for (const auto& one : tool_table()) routes.push_back({one.method, "/mcp", one.permission, one.name, nullptr, one.title, ""});
-    return routes;
-  }();
-  return all[static_cast<std::size_t>(&t - tool_table().data())];
+  static const auto all = by_tool([](const tool& one) {
+    return rest::route{one.method, "/mcp", one.permission, function_of(one), nullptr, one.title, ""};
+  });
+  return all.at(&t);
 }
 
-/// Only the arguments themselves: what is nested in them reaches the route, which checks it.
+/// Only the arguments themselves: what is nested in them has the shape of its route.
 const rest::request_shape& arguments_shape(const tool& t) {
-  static const auto all = [] {
-    std::vector<rest::request_shape> shapes;
-    for (const auto& one : tool_table()) {
-      shapes.push_back({raises_class(one) ? 'D' : one.permission, {}});  // a dry_run must not be ignored
-      for (const auto& a : one.arguments) shapes.back().members.push_back({names_of(a)});
-    }
-    return shapes;
-  }();
-  return all[static_cast<std::size_t>(&t - tool_table().data())];
+  static const auto all = by_tool([](const tool& one) {
+    rest::request_shape shape{raises_class(one) ? 'D' : one.permission, {}};  // a dry_run must not be ignored
+    shape.strict = is_core(one);
+    shape.deletes = one.permission == 'D' || one.method == "DELETE";
+    for (const auto& a : one.arguments) shape.members.push_back({names_of(a)});
+    return shape;
+  });
+  return all.at(&t);
 }
 
 /// A key that is limited to some collections isn't shown what it may do in none of them.
@@ -47,7 +44,7 @@ bool offers(const endpoint_context& c, const principal& who, const tool& t) {
   if (who.scopes && t.uses_graph) return false;
   if (!who.scopes || t.permission == 'R') return true;
   return std::ranges::any_of(*who.scopes, [&](const collection_scope& one) {
-    return check_rights(one.may, t.permission, t.name, c.config.auth.read_write_manages_collections).has_value();
+    return check_rights(one.may, t.permission, function_of(t), c.config.auth.read_write_manages_collections).has_value();
   });
 }
 
@@ -61,19 +58,20 @@ result<void> check_concurrency(const in_flight_permit& mine, const mcp_settings&
 }
 
 boost::asio::awaitable<result<std::string>> run(endpoint_context& c, const tool& t, json_value arguments) {
-  const auto renamed = rest::normalize_members(arguments, arguments_shape(t));
+  rest::ignored_members ignored;
+  ignored.set_caller(*c.who);
+  const auto renamed = rest::normalize_members(arguments, arguments_shape(t), &ignored);
   if (!renamed) co_return renamed.error();
   json_parser renamed_parser;
   if (*renamed) arguments = renamed_parser.parse(**renamed).value();
   if (auto fine = check_arguments(t, arguments); !fine) co_return fine.error();
-  if (t.path.empty()) co_return co_await run_without_route(c, t, arguments);
-  co_return co_await run_operation(c, t, arguments, t.name);
-}
-
-std::string_view collection_of(const tool& t, const json_value& arguments) {
-  for (const auto& a : t.arguments)
-    if (const auto value = given(a, arguments); a.required && (a.name.starts_with("collection") || a.name == "name") && value.is_string()) return value.as_string();
-  return {};
+  auto text = co_await run_tool(c, t, arguments, ignored);
+  if (!text) co_return text;
+  // The message holds it twice. A write has happened by now, so its result is always sent.
+  if (t.permission == 'R' && !raises_class(t))
+    if (const auto room = c.scope.reserve_answer(2 * text->size()); !room) co_return room.error();
+  if (!ignored.empty()) ignored.append_warnings(*text);
+  co_return text;
 }
 
 function_list functions_of_mcp(const function_list& besides, bool graph_writes) {
@@ -85,23 +83,8 @@ function_list functions_of_mcp(const function_list& besides, bool graph_writes) 
 
 }  // namespace
 
-boost::asio::awaitable<result<std::string>> run_operation(rest::handler_context& c, const tool& t, json_value arguments, std::string_view function) {
-  auto wanted = request_of(t, arguments);
-  const bool fixed_path = t.path.find('{') == t.path.npos;
-  rest::route_call call{"mcp", wanted.method, std::move(wanted.segments), std::move(wanted.body), std::move(wanted.parameters), fixed_path, function};
-  if (is_plain_search(t))
-    call.operation = [&](rest::handler_context& admitted) {
-      const rest::search_argument_names names{t.name == "search" ? "limit" : "max_results", "similarity_threshold", "include_vectors"};
-      return rest::search_by_arguments(admitted, admitted.scope.path_value(0), arguments, wanted.by_vector, names);
-    };
-  auto answer = co_await c.routes.call(c, std::move(call));
-  if (!answer) co_return answer.error();
-  json_parser parser;
-  const auto json = parser.parse(answer->body);
-  if (!json && t.name == "execute_cypher")
-    co_return failure(ec::query_limit_exceeded, "The statement ran, but its result is nested too deeply for a tool; return flatter values");
-  if (!json) co_return failure::internal("a route's answer is no JSON");
-  co_return answer_of(t, arguments, *json);
+tool_set tool_set_of(const endpoint_context& c) {
+  return c.scope.http().parameter("tools") == "core" ? tool_set::core : tool_set::all;
 }
 
 principal_ptr with_rights_of_mcp(principal_ptr who, const mcp_settings& config) {
@@ -115,7 +98,7 @@ principal_ptr with_rights_of_mcp(principal_ptr who, const mcp_settings& config) 
 
 std::uint64_t digest_of_tools(const endpoint_context& c, const principal& who) {
   std::string names;
-  for (const auto& one : tool_table())
+  for (const auto& one : tools_of(tool_set_of(c)))
     if (offers(c, who, one)) names.append(one.name).push_back(' ');
   return content_hash(names) | 1;
 }
@@ -125,7 +108,7 @@ rpc_answer list_tools(const turn& t) {
   std::string out;
   json_writer w(out);
   w.begin_object().key("tools").begin_array();
-  for (const auto& one : tool_table())
+  for (const auto& one : tools_of(tool_set_of(t.c)))
     if (offers(t.c, *t.c.who, one)) w.raw(definition_of(one, t.rev.knows_structured_results()));
   w.end_array();
   if (t.rev.stateless()) out.append(",").append(list_hints);
@@ -138,13 +121,13 @@ rpc_answer list_tools(const turn& t) {
 rpc_answer call_tool(const turn& t) {
   auto& c = t.c;
   const auto name = t.asked.params["name"];
-  const auto* wanted = name.is_string() ? find_tool(name.as_string()) : nullptr;
+  const auto* wanted = name.is_string() ? find_tool(tool_set_of(c), name.as_string()) : nullptr;
   if (!wanted) co_return bad_params(name.is_string() ? "Unknown tool: " + std::string(name.as_string()) : "name: must be a string");
   const auto& id = c.http().correlation_id;
   const auto given_arguments = t.asked.params["arguments"];
   if (auto may = c.routes.admit(*c.who, route_of(*wanted)); !may) {
     c.routes.counted().tool_refused(wanted->name);
-    co_await c.routes.refused(c, route_of(*wanted), may.error().code, collection_of(*wanted, given_arguments));
+    co_await c.routes.refused(c, route_of(*wanted), may.error().code, collection_named_in(*wanted, given_arguments));
     co_return error_of(may.error(), id, wanted->name);
   }
   const auto& limits = c.config.mcp;
@@ -155,7 +138,7 @@ rpc_answer call_tool(const turn& t) {
     if (admitted) admitted = check_concurrency(mine.permit, limits);
     if (!admitted) {
       c.routes.counted().tool_refused(wanted->name);
-      co_await c.routes.refused(c, route_of(*wanted), admitted.error().code, collection_of(*wanted, given_arguments));
+      co_await c.routes.refused(c, route_of(*wanted), admitted.error().code, collection_named_in(*wanted, given_arguments));
       co_return error_of(admitted.error(), id, wanted->name);
     }
   }
@@ -165,8 +148,10 @@ rpc_answer call_tool(const turn& t) {
   c.routes.counted().tool_called(wanted->name, answer.has_value(), static_cast<double>(system_clock().steady_us() - began_us) / 1e6);
   if (answer) co_return write_tool_result(*answer, t.rev.knows_structured_results());
   const auto& why = answer.error();
+  if (tool_set_of(c) == tool_set::core && (is_for_the_model(why.code) || why.code == ec::collection_not_found))
+    co_return write_tool_failure(with_core_advice(why, collection_named_in(*wanted, given_arguments)));
   if (is_for_the_model(why.code)) co_return write_tool_failure(why);
-  auto refusal = error_of(why, id, wanted->name, collection_of(*wanted, given_arguments));
+  auto refusal = error_of(why, id, wanted->name, collection_named_in(*wanted, given_arguments));
   // The permission depends on the statement, so the tool's name does not explain the refusal.
   if (wanted->uses_graph && why.code == ec::forbidden) refusal.message += ": " + why.message;
   co_return refusal;

@@ -33,16 +33,17 @@ std::string implementation(const endpoint_context& c);
 // tools.cpp
 rpc_answer list_tools(const turn& t);
 rpc_answer call_tool(const turn& t);
-/// The tool's answer to arguments that were checked. It is authorized and audited as `function`.
-boost::asio::awaitable<result<std::string>> run_operation(rest::handler_context& c, const tool& t, json_value arguments, std::string_view function);
+/// The set that the request's URL chooses.
+tool_set tool_set_of(const endpoint_context& c);
 /// Also what MCP keys may do, which is nothing elsewhere (contract mcp.md §4).
 principal_ptr with_rights_of_mcp(principal_ptr who, const mcp_settings& config);
 /// One number for the tools that `who` may call; never 0.
 std::uint64_t digest_of_tools(const endpoint_context& c, const principal& who);
 
-// merged_search.cpp
-/// What a tool of the table answers that no single route does.
-boost::asio::awaitable<result<std::string>> run_without_route(rest::handler_context& c, const tool& t, json_value arguments);
+// tool_run.cpp
+/// The tool's result, a JSON object, for arguments that were checked.
+boost::asio::awaitable<result<std::string>> run_tool(endpoint_context& c, const tool& t, json_value arguments,
+                                                     rest::ignored_members& ignored);
 
 // resources.cpp
 rpc_answer list_resources(const turn& t);

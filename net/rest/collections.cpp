@@ -3,6 +3,7 @@
 
 #include "actors/operations/collections.hpp"
 #include "base/limits.hpp"
+#include "net/rest/collection_calls.hpp"
 #include "net/rest/handlers.hpp"
 #include "net/rest/shapes.hpp"
 #include "storage/index/encoding.hpp"
@@ -12,64 +13,34 @@
 
 namespace waggle::rest {
 answer list_collections(handler_context& c) {
-  auto limit = query_number(c.http(), "limit", limits::list_page_items_max * 100, 1);
-  auto offset = query_number(c.http(), "offset", 0);
-  if (!limit) co_return limit.error();
-  if (!offset) co_return offset.error();
-  auto list = co_await c.db.list(c.scope);
-  if (!list) co_return list.error();
+  const auto page = co_await list_requested_collections(c);
+  if (!page) co_return page.error();
   std::string out;
   json_writer w(out);
   w.begin_object().key("collections").begin_array();
-  const auto first = std::min<std::size_t>(*offset, list->size());
-  const auto last = first + std::min<std::size_t>(*limit, list->size() - first);
-  for (auto i = first; i < last; ++i) write_collection(w, (*list)[i]);
-  w.end_array().member("total_collections", list->size()).member("total", list->size()).end_object();
+  for (const auto& one : page->items) write_collection(w, one);
+  w.end_array().member("total_collections", page->total).member("total", page->total).end_object();
   co_return json_response(std::move(out));
 }
 
 answer create_collection_route(handler_context& c) {
   auto body = co_await read_body(c);
   if (!body) co_return body.error();
-  const name_reduction reduce = [&c](std::string_view name) { return c.scope.bare_name(name); };
-  auto defaults = c.config.collections;
-  if (const auto provider = body->root()["embedding_provider"]; provider.is_string())
-    if (const auto own = c.db.providers().dimension(std::string(provider.as_string()), defaults.dimension))
-      defaults.dimension = static_cast<decltype(defaults.dimension)>(*own);
-  auto config = read_config(body->root(), defaults, reduce);
-  if (!config) co_return config.error();
-  ops::wanted_collection wanted{std::move(*config), {}, true};
-  if (const auto analysis = body->root()["text_analysis"]; !analysis.missing()) {
-    if (const auto valid = read_text_analysis(analysis); !valid) co_return valid.error();
-    wanted.notes.text_analysis = analysis.to_text();
-  }
-  auto made = co_await ops::create_collection(c, wanted);
+  const auto made = co_await create_collection_from(c, body->root());
   if (!made) co_return made.error();
-  collection_summary summary;
-  summary.record = *made->collection;
-  const auto& name = summary.record.config.name;
+  const auto& name = made->record.config.name;
   std::string out;
   json_writer w(out);
   w.begin_object();
-  write_collection_members(w, summary);
+  write_collection_members(w, *made);
   w.member("message", "Collection '" + name + "' created").member("collection", name).end_object();
   co_return json_response(std::move(out));
 }
 
 answer get_collection_info(handler_context& c) {
-  auto reader = co_await c.db.open(c.scope, c.scope.path_value(0), false);
-  if (!reader) co_return reader.error();
-  auto summary = co_await c.db.summarize(c.scope, *reader);
-  if (!summary) co_return summary.error();
-  std::string out;
-  json_writer w(out);
-  w.begin_object();
-  write_collection_members(w, *summary);
-  w.key("vector_count_history").begin_array();
-  for (const auto& [at, count] : (*reader)->history())
-    w.begin_object().member("at", format_rfc3339(at)).member("count", count).end_object();
-  w.end_array().end_object();
-  co_return json_response(std::move(out));
+  const auto found = co_await describe_collection(c, c.scope.path_value(0));
+  if (!found) co_return found.error();
+  co_return json_response(collection_document(*found));
 }
 
 answer update_collection(handler_context& c) {

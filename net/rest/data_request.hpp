@@ -28,18 +28,5 @@ result<std::vector<std::string>> read_ids(json_value list, std::string_view fiel
 
 /// Checks the function that the query needs beside `search`.
 result<void> authorize_query(const ops::context& c, const ops::search_request& request);
-/// Decodes a search by `vector` or by `query`, runs it and encodes its hits compactly.
-answer search_by_arguments(handler_context& c, const std::string& name, json_value arguments, bool by_vector,
-                           search_argument_names names);
-
-struct page_request {
-  std::uint64_t limit = 10, offset = 0;
-  std::string cursor;
-  std::optional<std::string_view> filter_json;
-  bool with_vectors = true;
-  /// The request shows that its client follows `next_cursor`. Any other would miss the rest of a short page (ADR 0067).
-  bool may_end_early = false;
-};
-answer scroll_points(handler_context& c, const std::string& name, page_request request);
 
 }  // namespace waggle::rest

@@ -75,6 +75,8 @@ answer move_vectors(handler_context& c);
 answer copy_vectors(handler_context& c);
 answer delete_by_filter(handler_context& c);
 answer bulk_update_metadata(handler_context& c);
+
+// embedded_text.cpp
 answer embed_text(handler_context& c);
 
 // search_routes.cpp

@@ -13,7 +13,7 @@ rest_lib = static_library('waggle_rest',
     'graph_reads.cpp', 'pipeline_records.cpp', 'request_budget.cpp', 'request_scope.cpp', 'response_compression.cpp', 'route_caller.cpp', 'route_place.cpp', 'route_schemas.cpp',
     'route_shapes.cpp', 'route_table.cpp', 'routes.cpp', 'schema_notation.cpp', 'server.cpp', 'qdrant_prefix.cpp', 'vectorizer_prefix.cpp', 'write_intent.cpp']),
   custom_target(kwargs: async_unit, output: 'data.unity.cpp', input: [
-    'collections.cpp', 'data_request.cpp', 'shapes.cpp',
+    'collection_calls.cpp', 'collections.cpp', 'data_request.cpp', 'embedded_text.cpp', 'shapes.cpp',
     'step_rights.cpp', 'vector_pages.cpp', 'vectors.cpp']),
   custom_target(kwargs: async_unit, output: 'point_routes.unity.cpp', input: ['point_routes.cpp', 'point_writes.cpp']),
   custom_target(kwargs: async_unit, output: 'search.unity.cpp', input: ['search_responses.cpp', 'search_routes.cpp']),

@@ -44,7 +44,6 @@ class pipeline final : public http_handler, public codec_handler, public route_c
   boost::asio::awaitable<http_response> handle_encoded(http_request& request, const request_codec& codec) override;
   void answered_by_server(const http_request& request, int status, ec why) override;
   void discard(std::string body) override;
-  boost::asio::awaitable<result<http_response>> call(handler_context& outer, route_call what) override;
   boost::asio::awaitable<result<void>> run_part(handler_context& outer, const operation_call& call,
                                                 const operation_body& body) override;
   boost::asio::awaitable<void> refused(handler_context& outer, const route& to, ec why, std::string_view collection) override;
@@ -101,8 +100,6 @@ class pipeline final : public http_handler, public codec_handler, public route_c
   /// `limits`: of the tenant, if its work is counted.
   boost::asio::awaitable<result<http_response>> run(const route& to, handler_context& context, write_concern copies, const tenant_limits* limits,
                                                     request_outcome& outcome);
-  boost::asio::awaitable<result<http_response>> run_called(handler_context& outer, http_request& request, const route_match& match,
-                                                           request_outcome& outcome);
   boost::asio::awaitable<result<void>> admit_part(handler_context& outer, const operation_call& call, http_request& head,
                                                   const route_match& match, request_outcome& outcome);
   /// Of a route that another one has called, or was about to.

@@ -1,6 +1,5 @@
 #pragma once
-// How other protocols (MCP, Qdrant, GraphQL) run an operation as whoever sent the request that is being answered. A call names the native route that it is
-// authorized, audited and counted as (ADR 0059). The request itself was let in, counted and limited already, once.
+// What the pipeline offers to handlers whose request has several parts, or goes on for long.
 #include <string>
 #include <string_view>
 #include <vector>
@@ -13,23 +12,9 @@ namespace waggle::rest {
 class front_metrics;
 struct tenant_services;
 
-struct route_call {
-  std::string_view protocol;  ///< for the audit log: "mcp"; static storage
-  std::string_view method;    ///< static storage
-  std::vector<std::string> segments;  ///< of the bare path, decoded: {"collections", "docs", "search"}
-  std::string body;                   ///< JSON, or none
-  std::vector<http_parameter> parameters;
-  bool fixed_path = false;  ///< else what follows `collections` is a name, and none means `cleanup` or the like
-  std::string_view function = {};  ///< what it is called for, when the protocol has a name of its own: rights and records go by it
-  /// Runs in place of the route's handler. A write still needs `body`: its idempotency key is bound to it.
-  std::function<answer(handler_context&)> operation = nullptr;
-};
-
 /// Implemented by the pipeline; on the handler's executor.
 class route_caller {
  public:
-  /// The route's own answer, or why there is none. `outer`: of the request that is being answered.
-  virtual boost::asio::awaitable<result<http_response>> call(handler_context& outer, route_call what) = 0;
   /// Implements `run_operation`.
   virtual boost::asio::awaitable<result<void>> run_part(handler_context& outer, const operation_call& call,
                                                         const operation_body& body) = 0;

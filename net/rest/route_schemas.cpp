@@ -255,7 +255,7 @@ constexpr route_schema schemas[] = {
     {"GET /auth/audit", "{entries: [AuditEntry], total: integer, complete?: boolean, next_cursor?: string}", "",
      "from|since?: string, to|until?: string, actor?: string, action?: string, tenant_id?: string, limit?: integer, cursor?: string"},
     // MCP
-    {"POST /mcp", "any", "any", "error_codes?: string"},
+    {"POST /mcp", "any", "any", "tools?: string, error_codes?: string"},
     {"GET /mcp", "text", "", ""},
     {"DELETE /mcp", "204", "", ""},
     // HiveHub and tenants

@@ -80,16 +80,6 @@ answer contextual_search(handler_context& c) {
   return serve_in_context(c, read_contextual_search, "context_reranking");
 }
 
-answer search_by_arguments(handler_context& c, const std::string& name, json_value arguments, bool by_vector,
-                           search_argument_names names) {
-  const auto request = read_search_arguments(arguments, c.config.limits.search_limit_max, by_vector, names);
-  if (!request) co_return request.error();
-  auto found = co_await ops::search(c, name, *request);
-  if (!found) co_return found.error();
-  found->distances = false;
-  co_return search_reply(write_search(c.scope, *found, *request, 0));
-}
-
 answer batch_search(handler_context& c) {
   const stopwatch watch;
   const auto body = co_await read_body(c);

@@ -4,12 +4,12 @@
 #include "actors/metering/slow_searches.hpp"
 #include "config/settings.hpp"
 #include "metrics/metrics.hpp"
+#include "net/rest/collection_calls.hpp"
 #include "net/rest/handlers.hpp"
 #include "net/rest/node_state.hpp"
 #include "net/rest/openapi.hpp"
 #include "net/rest/route_caller.hpp"
 #include "net/rest/shapes.hpp"
-#include "storage/index/product_codes.hpp"
 
 namespace waggle::rest {
 namespace {
@@ -69,31 +69,19 @@ answer server_status(server_context& c) {
 answer get_database_stats(server_context& c) {
   auto list = co_await c.db.list(c.scope);
   if (!list) co_return list.error();
-  std::uint64_t vectors = 0, bytes = 0;
-  double numbers = 0, bits = 0;
-  for (const auto& s : *list) {
-    vectors += s.counters.points, bytes += s.counters.bytes + s.index_bytes;
-    const auto own = static_cast<double>(s.counters.points) * s.record.config.dimension;
-    const auto& config = s.record.config;
-    const double codes = config.quantization == "pq" ? static_cast<double>(s.counters.points * product_codes::parts_for(config.dimension)) : own;
-    numbers += own, bits += codes * bits_of(config);
-  }
+  const auto totals = totals_of(*list);
   constexpr std::size_t shown_max = 1000;
   std::string out;
   json_writer w(out);
   w.begin_object().member("total_collections", list->size()).member("collections_count", list->size());
-  w.member("total_vectors", vectors).member("total_size_bytes", bytes);
+  w.member("total_vectors", totals.points).member("total_size_bytes", totals.bytes);
   w.member("uptime_seconds", c.node.uptime_seconds()).member("version", c.node.version);
   w.key("collections").begin_array();
   for (std::size_t i = 0; i < std::min(list->size(), shown_max); ++i) write_collection(w, (*list)[i]);
   w.end_array().member("collections_truncated", list->size() > shown_max);
-  w.member("default_quantization", c.config.collections.quantization).member("compression_ratio", bits > 0 ? 32 * numbers / bits : 1.0);
-  w.key("providers").begin_array();
-  for (const auto& p : c.db.providers().list(c.config.collections.dimension)) {
-    w.begin_object().member("name", p.name).member("dimension", p.dimension);
-    w.member("default", p.name == c.config.collections.embedding_provider).end_object();
-  }
-  w.end_array().member("default_provider", c.config.collections.embedding_provider);
+  w.member("default_quantization", c.config.collections.quantization).member("compression_ratio", totals.compression_ratio);
+  write_providers(w, c);
+  w.member("default_provider", c.config.collections.embedding_provider);
   // What the node takes is no tenant's business.
   if (c.scope.who().standalone()) w.member("memory_usage_bytes", c.node.resident_bytes());
   w.end_object();

@@ -5,6 +5,7 @@
 
 #include "actors/operations/collections.hpp"
 #include "base/time_slice.hpp"
+#include "net/rest/collection_calls.hpp"
 #include "storage/index/encoding.hpp"
 #include "storage/json/schema_request.hpp"
 #include "storage/json/vector_request.hpp"
@@ -39,22 +40,6 @@ void write_time(json_writer& w, std::string_view name, std::int64_t unix_ms) {
 
 namespace {
 constexpr std::size_t answer_bytes_max = response_bytes_max;
-
-void write_indexing_status(json_writer& w, const collection_summary& c) {
-  const auto documents = c.counters.documents;
-  w.key("indexing_status").begin_object();
-  w.member("status", c.indexing ? "indexing" : "completed").member("progress", c.progress());
-  w.member("total_documents", documents);
-  // Segments hold points. How many documents that is, is known only while each is one point.
-  if (c.indexing && documents != c.counters.points)
-    w.key("processed_documents").null();
-  else
-    w.member("processed_documents", c.indexing ? std::min(c.sealed_points, documents) : documents);
-  w.member("errors", c.build_errors);
-  write_time(w, "start_time", c.build_began_ms);
-  write_time(w, "end_time", c.build_ended_ms);
-  w.end_object();
-}
 }  // namespace
 
 void write_collection_members(json_writer& w, const collection_summary& c) {
@@ -77,20 +62,11 @@ void write_collection_members(json_writer& w, const collection_summary& c) {
   w.member_raw("text_analysis", c.record.schema()->analysis_settings());
   w.member("vector_count", c.counters.points);
   w.member("document_count", c.counters.documents);
-  const auto total = c.counters.bytes + c.index_bytes;
-  w.member("size_bytes", total);
-  w.key("size").begin_object();
-  w.member("total", format_bytes(total)).member("total_bytes", total);
-  w.member("index", format_bytes(c.index_bytes)).member("index_bytes", c.index_bytes);
-  w.member("payload", format_bytes(c.counters.payload_bytes)).member("payload_bytes", c.counters.payload_bytes);
-  w.end_object();
-  w.key("quantization").begin_object();
-  w.member("enabled", config.quantization != "none").member("type", config.quantization);
-  w.member("bits", bits_of(config)).end_object();
+  w.member("size_bytes", size_bytes_of(c));
+  write_sizes(w, c);
+  write_quantization(w, config);
   w.key("normalization").begin_object().member("enabled", false).member("level", "none").end_object();
-  w.key("hnsw").begin_object();
-  w.member("m", config.hnsw.m).member("ef_construction", config.hnsw.ef_construction);
-  w.member("ef_search", config.hnsw.ef_search).end_object();
+  write_hnsw(w, config);
   // Segment files are mapped.
   w.member("storage_type", "mmap").key("sharding").begin_object().member("enabled", config.shard_count > 1);
   w.member("shard_count", config.shard_count);
@@ -101,7 +77,7 @@ void write_collection_members(json_writer& w, const collection_summary& c) {
   }
   w.end_object().key("graph").begin_object().member("enabled", false).end_object();
   write_indexing_status(w, c);
-  w.member("status", c.degraded ? "degraded" : c.indexing ? "indexing" : "ready");
+  w.member("status", collection_status(c));
   w.member("replication_factor", config.replication_factor);
   w.member("write_consistency_factor", config.write_consistency_factor);
   w.member("created_at", format_rfc3339(c.record.created_ms));

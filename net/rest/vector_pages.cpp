@@ -5,9 +5,8 @@
 #include "base/checksum.hpp"
 #include "base/crypto.hpp"
 #include "base/limits.hpp"
-#include "net/rest/data_request.hpp"
 #include "net/rest/handlers.hpp"
-#include "net/rest/search_decoders.hpp"
+#include "net/rest/point_pages.hpp"
 #include "net/rest/shapes.hpp"
 #include "storage/apply/lost_points.hpp"
 #include "storage/schema/collection_schema.hpp"
@@ -32,16 +31,6 @@ result<std::string> id_of(const collection_record& record, std::string_view curs
   if (!text || text->size() <= sign_bytes || !text->starts_with(sign_of(record)))
     return failure::validation("cursor", "is not a `next_cursor` of this collection");
   return text->substr(sign_bytes);
-}
-
-result<std::optional<filter>> filter_of(std::optional<std::string_view> text) {
-  if (!text) return std::optional<filter>();
-  json_parser parser;
-  const auto json = parser.parse(*text);
-  if (!json) return failure::validation("filter", "must be JSON");
-  auto parsed = filter::parse(*json, &word_tokens);
-  if (!parsed) return parsed.error();
-  return std::optional<filter>(std::move(*parsed));
 }
 
 void write_without_vector(json_writer& w, const point_record& p) {
@@ -85,16 +74,17 @@ ops::reply<point_page> read_bounded_page(handler_context& c, const collection_re
 
 }  // namespace
 
-answer list_vectors(handler_context& c) {
-  const auto asked = query_number(c.http(), "limit", page_request().limit, 1);
-  const auto offset = query_number(c.http(), "offset", 0);
-  if (!asked) co_return asked.error();
-  if (!offset) co_return offset.error();
-  const auto& http = c.http();
-  page_request request{*asked, *offset, std::string(http.parameter("cursor").value_or("")), http.parameter("filter"), http.parameter("include_vectors") != "false"};
-  request.may_end_early = !request.cursor.empty() || (http.parameter("cursor") && !http.parameter("offset"));
-  co_return co_await scroll_points(c, c.scope.path_value(0), std::move(request));
+result<void> page_request::read_filter(std::string_view text) {
+  json_parser parser;
+  const auto json = parser.parse(text);
+  if (!json) return failure::validation("filter", "must be JSON");
+  auto parsed = filter::parse(*json, &word_tokens);
+  if (!parsed) return parsed.error();
+  accept = std::move(*parsed);
+  return {};
 }
+
+std::string listed_page::cursor() const { return next_cursor.empty() ? "" : cursor_of(collection->record(), next_cursor); }
 
 answer list_lost_points(handler_context& c) {
   static constexpr std::uint64_t ids_default = 1000, ids_max = 10'000;
@@ -116,22 +106,40 @@ answer list_lost_points(handler_context& c) {
   co_return json_response(std::move(out));
 }
 
-answer scroll_points(handler_context& c, const std::string& name, page_request request) {
+ops::reply<listed_page> read_page(handler_context& c, const std::string& name, const page_request& request) {
   const auto limit = std::min<std::uint64_t>(request.limit, limits::list_page_items_max);
   constexpr std::uint64_t skipped_max = std::uint64_t{1} << 40;  // more points than a node holds
   const auto skipped = std::min(request.offset, skipped_max);
-  auto accept = filter_of(request.filter_json);
-  if (!accept) co_return accept.error();
+  auto accept = request.accept;
   constexpr std::size_t filtered_skipped_max = 100'000;
-  if (*accept && skipped > filtered_skipped_max) co_return failure::validation("offset", "must be at most 100000 with a filter; page with `cursor` instead");
-  auto reader = co_await c.db.open(c.scope, name, accept->has_value());
+  if (accept && skipped > filtered_skipped_max) co_return failure::validation("offset", "must be at most 100000 with a filter; page with `cursor` instead");
+  auto reader = co_await c.db.open(c.scope, name, accept.has_value());
   if (!reader) co_return reader.error();
   const auto& record = (*reader)->record();
-  if (*accept) **accept = (*accept)->for_vector(record.schema()->vector_name());
+  if (accept) accept = accept->for_vector(record.schema()->vector_name());
   const auto after = id_of(record, request.cursor);
   if (!after) co_return after.error();
-  auto page = co_await read_bounded_page(c, **reader, *accept, request, limit, skipped, *after);
+  auto page = co_await read_bounded_page(c, **reader, accept, request, limit, skipped, *after);
   if (!page) co_return page.error();
+  listed_page listed{std::move(*page), *reader};
+  co_return listed;
+}
+
+answer list_vectors(handler_context& c) {
+  const auto& http = c.http();
+  const auto asked = query_number(http, "limit", page_request().limit, 1);
+  const auto offset = query_number(http, "offset", 0);
+  if (!asked) co_return asked.error();
+  if (!offset) co_return offset.error();
+  const auto limit = std::min<std::uint64_t>(*asked, limits::list_page_items_max);
+  page_request request{limit, *offset, std::string(http.parameter("cursor").value_or(""))};
+  request.with_vectors = http.parameter("include_vectors") != "false";
+  request.may_end_early = !request.cursor.empty() || (http.parameter("cursor") && !http.parameter("offset"));
+  if (const auto text = http.parameter("filter"))
+    if (const auto read = request.read_filter(*text); !read) co_return read.error();
+  auto page = co_await read_page(c, c.scope.path_value(0), request);
+  if (!page) co_return page.error();
+  const auto& record = page->collection->record();
   std::string out;
   auto size = size_of_page(*page, request.with_vectors);
   size.least = 0;  // the loop decides between a shorter page and a refusal

@@ -1,6 +1,4 @@
 // Copying and moving points, and their expiry (contract rest.md §5).
-#include <cmath>
-
 #include "actors/operations/collections.hpp"
 #include "actors/operations/transfer.hpp"
 #include "actors/operations/write.hpp"
@@ -109,36 +107,6 @@ answer set_vector_expiry(handler_context& c) {
   w.begin_object().member("id", id->str()).member("collection", c.scope.path_value(0));
   write_end(w, "expires_at", *expires_ms);
   w.member("status", "updated").end_object();
-  co_return json_response(std::move(out));
-}
-
-answer embed_text(handler_context& c) {
-  auto body = co_await read_body(c);
-  if (!body) co_return body.error();
-  decoder fields(body->root());
-  const auto text = fields.text({"text"});
-  const auto model = fields.optional_text({"model"}).value_or(c.config.collections.embedding_provider);
-  const auto asked = fields.optional_integer({"dimension"}, 1, limits::dimension_max);
-  if (std::uint64_t most = 0; body->root()["parameters"]["max_length"].get_uint64(most) && most > 0 && text.size() > most)
-    fields.refuse("parameters.max_length", "is less than the text's bytes, and texts are never truncated; shorten the text or remove it");
-  const auto nested = body->root()["parameters"]["normalize"];
-  const bool normalize = fields.boolean({"normalize"}, nested.is_bool() && nested.as_bool());
-  if (fields.failed()) co_return fields.fault();
-  if (text.empty()) co_return failure::validation("text", "must not be empty");
-  auto dimension = c.db.providers().dimension(model, c.config.collections.dimension);
-  if (!dimension) co_return dimension.error();
-  // Copies of the text, and a hash for each of its words.
-  if (const auto room = co_await c.scope.reserve_input(9 * text.size()); !room) co_return room.error();
-  std::vector<std::string> texts(1, text);
-  auto vectors = co_await c.db.embed(c.scope, model, std::move(texts), asked.value_or(*dimension));
-  if (!vectors) co_return vectors.error();
-  double squares = 0;
-  for (const double x : vectors->front()) squares += x * x;
-  if (normalize && squares > 0)
-    for (auto& x : vectors->front()) x = static_cast<float>(x / std::sqrt(squares));
-  std::string out;
-  json_writer(out).begin_object().member("embedding", std::span<const float>(vectors->front())).member("text", text)
-      .member("dimension", vectors->front().size()).member("model", model).end_object();
   co_return json_response(std::move(out));
 }
 

@@ -7,6 +7,10 @@
 namespace waggle::rest {
 namespace {
 
+bool is_of_texts(write_form form) {
+  return form == write_form::text || form == write_form::texts || form == write_form::texts_or_strings;
+}
+
 template <class Item>
 ops::upsert_item item_of(result<Item> decoded) {
   if (!decoded) return decoded.error();
@@ -156,11 +160,16 @@ result<void> read_change(write_form form, const json_members& body, const write_
       request.change.emplace<ops::point_upsert>().items.push_back(
           item_of(read_text(body, settings.chunking, payload_max)));
       return {};
-    case write_form::texts: {
+    case write_form::texts:
+    case write_form::texts_or_strings: {
       auto& items = request.change.emplace<ops::point_upsert>().items;
       const auto chunking = read_text_options(fields, settings.chunking);
-      return each_item({"texts"},
-                       [&](const json_value& one) { items.push_back(item_of(read_text(one, chunking, payload_max))); });
+      return each_item({"texts"}, [&](const json_value& one) {
+        const std::vector<bound_member> only_text{{"text", one}};
+        const bool is_bare = form == write_form::texts_or_strings && one.is_string();
+        items.push_back(
+            item_of(read_text(is_bare ? json_members(only_text) : json_members(one), chunking, payload_max)));
+      });
     }
     case write_form::updates: {
       auto& items = request.change.emplace<ops::point_updates>().items;
@@ -187,7 +196,7 @@ result<void> read_change(write_form form, const json_members& body, const write_
 }  // namespace
 
 bool brings_texts(write_form form, const json_members& body) {
-  if (form != write_form::points) return form == write_form::text || form == write_form::texts;
+  if (form != write_form::points) return is_of_texts(form);
   if (const auto list = body["points"]; list.is_array())
     for (const auto element : list.as_array())
       if (is_to_embed(json_value(element))) return true;
@@ -199,7 +208,7 @@ result<ops::write_request> read_write(write_form form, const json_members& body,
   if (auto read = read_change(form, body, settings, request); !read) return read.error();
   if (auto* change = std::get_if<ops::point_upsert>(&request.change)) {
     change->creates_collection = settings.creates_collection;
-    change->needs_collection = form != write_form::text && form != write_form::texts;
+    change->needs_collection = !is_of_texts(form);
   }
   return request;
 }

@@ -6,14 +6,15 @@
 namespace waggle::rest {
 
 enum class write_form : std::uint8_t {
-  points,     ///< {points: [vector or text]} or {batch}
-  vectors,    ///< {vectors: [...]}
-  text,       ///< {text, ...}
-  texts,      ///< {texts: [...]}
-  update,     ///< {id, ...}
-  updates,    ///< {updates: [...]}
-  deletion,   ///< {id}
-  deletions,  ///< {ids: [...]}
+  points,            ///< {points: [vector or text]} or {batch}
+  vectors,           ///< {vectors: [...]}
+  text,              ///< {text, ...}
+  texts,             ///< {texts: [...]}
+  texts_or_strings,  ///< the same, where a string stands for {text}
+  update,            ///< {id, ...}
+  updates,           ///< {updates: [...]}
+  deletion,          ///< {id}
+  deletions,         ///< {ids: [...]}
 };
 
 struct write_settings {

@@ -7,11 +7,13 @@ namespace waggle::vectorizer {
 using rest::answer;
 using rest::handler_context;
 
-// native_routes.cpp
+// collection_routes.cpp
 answer get_stats(rest::server_context& c);
 answer list_collections(handler_context& c);
 answer create_collection(handler_context& c);
 answer get_collection(handler_context& c);
+
+// write_routes.cpp
 answer insert_text(handler_context& c);
 answer insert_texts(handler_context& c);
 answer insert_vectors(handler_context& c);

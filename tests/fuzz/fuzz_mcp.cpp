@@ -1,10 +1,11 @@
-// MCP messages as clients send them: read, checked, and made a route's request. Input: the body of a POST.
+// MCP messages as clients send them: read, checked, and bound. Input: the body of a POST.
 #include <string>
 
 #include "fuzz.hpp"
 #include "net/mcp/message.hpp"
 #include "net/mcp/revision.hpp"
-#include "net/mcp/tool_call.hpp"
+#include "net/mcp/tool_arguments.hpp"
+#include "net/mcp/tool_result.hpp"
 
 using namespace waggle;
 using namespace waggle::mcp;
@@ -23,12 +24,15 @@ void call(const tool& t, const json_value& arguments) {
     require_json(write_tool_failure(fine.error()), "a failure is JSON");
     return;
   }
-  if (t.path.empty()) return;
-  const auto wanted = request_of(t, arguments);
-  require(!wanted.segments.empty(), "a route has a path");
-  if (!wanted.body.empty()) require_json(wanted.body, "what a route gets is JSON");
-  // What a route answers is no business of the client's: anything will do.
-  if (const auto answer = answer_of(t, arguments, arguments)) require_json(write_tool_result(*answer, true), "an answer is JSON");
+  const auto bound = bind_arguments(t, arguments);
+  for (const auto& member : bound.members) require(member.value.present(), "a bound argument has a value");
+  if (const auto identity = identity_of(t, arguments); !identity.empty()) require_json(identity, "an identity is JSON");
+  if (!arguments.is_object()) return;
+  std::string hit;
+  json_writer w(hit);
+  write_short_payload(w.begin_object(), arguments.to_text(), 16);
+  w.end_object();
+  require_json(write_tool_result(hit, true), "a result is JSON");
 }
 
 }  // namespace
@@ -48,6 +52,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const auto arguments = asked->params["arguments"];
   if (const auto name = asked->params["name"]; name.is_string())
     if (const auto* t = find_tool(name.as_string())) return call(*t, arguments), 0;
-  for (const auto& t : tool_table()) call(t, asked->params);
+  for (const auto set : {tool_set::all, tool_set::core})
+    for (const auto& t : tools_of(set)) call(t, asked->params);
   return 0;
 }

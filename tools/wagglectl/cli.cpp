@@ -100,6 +100,7 @@ struct command_line {
   std::uint32_t watch_seconds = 0;
   CLI::App* version = nullptr;
   CLI::App* mcp = nullptr;
+  std::string mcp_tools;
   CLI::App* completion = nullptr;
 
   command_line() {
@@ -145,6 +146,7 @@ struct command_line {
     tenancy.emplace(app);
     version = app.add_subcommand("version", "Show the version of wagglectl and of the node");
     mcp = app.add_subcommand("mcp", "Serve MCP on standard input and output, for agents on this machine");
+    mcp->add_option("--tools", mcp_tools, "Tools to list: core has eight (default all)")->check(CLI::IsMember({"core", "all"}));
     completion = app.add_subcommand("completion", "Print a completion script for a shell");
     completion->add_option("shell", shell, "bash, zsh or fish")
         ->required()
@@ -407,7 +409,7 @@ outcome<exit_code> dispatch(command_line& line, console& io, const environment& 
   if (line.compact->parsed()) return run_compact(*context);
   if (line.scrub->parsed()) return run_scrub(*context, !(*line.scrub)["--no-wait"]->as<bool>());
   if (line.version->parsed()) return run_version(*context);
-  if (line.mcp->parsed()) return run_mcp(*context);
+  if (line.mcp->parsed()) return run_mcp(*context, line.mcp_tools);
   if (line.show->parsed()) return run_collections_show(*context, line.collection);
   if (line.create_command->parsed()) return run_collections_create(*context, line.create);
   if (line.lost->parsed()) return run_collections_lost(*context, line.listed_tenant, line.collection);

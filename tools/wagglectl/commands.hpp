@@ -44,7 +44,7 @@ outcome<exit_code> run_compact(command_context& context);
 outcome<exit_code> run_scrub(command_context& context, bool waits);
 outcome<exit_code> run_version(command_context& context);
 /// Until standard input ends.
-outcome<exit_code> run_mcp(command_context& context);
+outcome<exit_code> run_mcp(command_context& context, const std::string& tools);
 outcome<exit_code> run_keys_create(command_context& context, const key_options& options);
 outcome<exit_code> run_keys_list(command_context& context);
 outcome<exit_code> run_keys_revoke(command_context& context, const std::string& id);

@@ -32,8 +32,8 @@ std::string header_text(std::string_view text) {
   return "=?base64?" + coded + "?=";
 }
 
-http_request request_of(const json_value& message, std::string line, const session& now) {
-  http_request request{"POST", "/mcp", std::move(line), {{"Accept", "application/json"}}};
+http_request request_of(const json_value& message, std::string line, const session& now, const std::string& tools) {
+  http_request request{"POST", tools.empty() ? "/mcp" : "/mcp?tools=" + tools, std::move(line), {{"Accept", "application/json"}}};
   const auto add = [&request](const char* name, std::string value) { request.headers.emplace_back(name, std::move(value)); };
   const auto params = message["params"];
   if (const auto version = text_of(params["_meta"][version_key]); !version.empty()) {
@@ -119,7 +119,7 @@ class answers {
 
 }  // namespace
 
-outcome<exit_code> run_mcp(command_context& context) {
+outcome<exit_code> run_mcp(command_context& context, const std::string& tools) {
   http_client client(context.where, context.client);
   session now;
   std::string line;
@@ -131,7 +131,7 @@ outcome<exit_code> run_mcp(command_context& context) {
     const auto parsed = parser.parse(line);
     const auto message = parsed ? *parsed : json_value();
     const auto id = message["id"].present() ? message["id"].to_text() : std::string();
-    auto request = request_of(message, line, now);
+    auto request = request_of(message, line, now, tools);
     if (text_of(message["method"]) == "tools/call" && !id.empty()) {
       calls.begin([&context, &out, id, request = std::move(request)] { out.write(http_client(context.where, context.client).send(request), id); });
       continue;

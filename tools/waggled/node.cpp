@@ -21,7 +21,7 @@
 #include "net/bolt/connection.hpp"
 #include "net/console/routes.hpp"
 #include "net/graph/routes.hpp"
-#include "net/graphql_front/resolvers.hpp"
+#include "net/graphql_front/routes.hpp"
 #include "net/grpc/connection.hpp"
 #include "net/qdrant/handlers.hpp"
 #include "net/qdrant/snapshots.hpp"
@@ -365,7 +365,7 @@ rest::route_table node::routes() {
   table.add(qdrant::snapshot_file_routes, {tenancy_->backups ? &tenancy_->backups->snapshots : nullptr});
   vectorizer::add_routes(table, {config_, state_, metrics_, front_->tenants->slow});
   mcp::add_routes(table, {mcp_, state_.version, usage.ledgers});
-  rest::add_graphql_routes(table);
+  rest::add_graphql_routes(table, {state_, usage.limits, usage.writer});
   graph_front::add_routes(table, state_.version);
   if (config_.server.console) console::add_routes(table);
   return table;

@@ -1,6 +1,7 @@
 #include "graphql/answer.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <limits>
 
 #include "base/names.hpp"
@@ -18,22 +19,8 @@ std::string path_text(const std::vector<std::variant<std::string_view, std::size
   return text;
 }
 
-/// See schema::bind.
-json_value member(json_value from, std::string_view source) {
-  while (!source.empty()) {
-    const auto name = source.substr(0, source.find('.'));
-    from = from[name];
-    source.remove_prefix(std::min(source.size(), name.size() + 1));
-  }
-  return from;
-}
-
-std::string_view chosen(const json_value& from, std::string_view source) {
-  const auto bar = source.find('|');
-  if (bar == source.npos) return source;
-  const auto first = source.substr(0, bar);
-  return from[first].missing() ? source.substr(bar + 1) : first;
-}
+const output& as_value(const output& item) { return item; }
+json_value as_value(json_value::element item) { return json_value(item); }
 
 bool same_word(std::string_view a, std::string_view b) {
   return std::ranges::equal(a, b, [](char x, char y) { return (x | 32) == (y | 32); });
@@ -80,7 +67,11 @@ void answer_writer::begin(const planned_field& field) {
   path_.assign(1, std::string_view(field.name));
 }
 
-bool answer_writer::add(const planned_field& field, const json_value& found) {
+bool answer_writer::add(const planned_field& field, const output& found) { return add_value(field, found); }
+bool answer_writer::add(const planned_field& field, const json_value& found) { return add_value(field, found); }
+
+template <class Value>
+bool answer_writer::add_value(const planned_field& field, const Value& found) {
   const auto data_before = data_.size(), errors_before = errors_.size();
   begin(field);
   const bool written = write(field, field.definition->type, found);
@@ -148,7 +139,8 @@ bool answer_writer::refuse(const planned_field& field, const failure& why) {
 }
 
 /// False when there is nothing and nothing may not be here; then it is up to what is around it.
-bool answer_writer::write(const planned_field& field, const type_ref& type, const json_value& found) {
+template <class Value>
+bool answer_writer::write(const planned_field& field, const type_ref& type, const Value& found) {
   const auto before = data_.size();
   if (!found.missing() && write_present(field, type, found)) return within_budget();
   if (over_budget_) return false;
@@ -159,7 +151,16 @@ bool answer_writer::write(const planned_field& field, const type_ref& type, cons
   return true;
 }
 
-bool answer_writer::write_present(const planned_field& field, const type_ref& type, const json_value& found) {
+template <class Value>
+bool answer_writer::write_present(const planned_field& field, const type_ref& type, const Value& found) {
+  if constexpr (std::same_as<Value, output>) {
+    if (const auto* numbers = found.template get<std::vector<float>>(); numbers && type.is_list()) {
+      append_floats(data_, *numbers);
+      return true;
+    }
+  } else if (const auto ref = found["ref"]; ref.present() && field.type->name == "__Type") {
+    return write_object(field, itself_.type(ref.as_string()));
+  }
   if (!type.is_list()) {
     if (!field.type->is_leaf()) return write_object(field, found);
     return write_leaf(*field.type, found) || refuse(field, failure(ec::internal_error, "The value does not fit into " + field.type->name));
@@ -167,10 +168,10 @@ bool answer_writer::write_present(const planned_field& field, const type_ref& ty
   if (!found.is_array()) return refuse(field, failure(ec::internal_error));
   data_ += '[';
   std::size_t index = 0;
-  for (const auto element : found.as_array()) {
+  for (const auto& element : found.as_array()) {
     if (index > 0) data_ += ',';
     path_.emplace_back(index++);
-    const bool fine = write(field, type.item.front(), json_value(element));
+    const bool fine = write(field, type.item.front(), as_value(element));
     path_.pop_back();
     if (!fine) return false;
   }
@@ -178,23 +179,19 @@ bool answer_writer::write_present(const planned_field& field, const type_ref& ty
   return true;
 }
 
-bool answer_writer::write_object(const planned_field& field, json_value found) {
-  if (const auto ref = found["ref"]; ref.present() && field.type->name == "__Type") found = itself_.type(ref.as_string());
+template <class Value>
+bool answer_writer::write_object(const planned_field& field, const Value& found) {
   data_ += '{';
   for (const auto& one : field.selections) {
     if (&one != &field.selections.front()) data_ += ',';
     append_json_string(data_, one.name);
     data_ += ':';
-    const auto source = chosen(found, one.definition->source);
-    if (source == "__typename") {
+    const auto& name = one.definition->name;
+    if (name == "__typename") {
       append_json_string(data_, field.type->name);
-    } else if (source.starts_with('#')) {
-      append_number(data_, std::uint64_t{found[source.substr(1)].size()});
-    } else if (source.starts_with('?')) {
-      data_ += found[source.substr(1)].missing() ? "false" : "true";
     } else {
       path_.emplace_back(std::string_view(one.name));
-      const bool fine = write(one, one.definition->type, member(found, source));
+      const bool fine = write(one, one.definition->type, found[name]);
       path_.pop_back();
       if (!fine) return false;
     }
@@ -203,14 +200,40 @@ bool answer_writer::write_object(const planned_field& field, json_value found) {
   return true;
 }
 
-bool answer_writer::write_leaf(const type_definition& type, const json_value& found) {
-  bool fits = true;
-  if (type.is == type_definition::kind::enumeration) {
-    const auto value = std::ranges::find_if(type.values, [&](const enum_value& v) { return same_word(v.name, found.as_string()); });
-    if (value == type.values.end()) return false;
-    append_json_string(data_, value->name);
-    return true;
+bool answer_writer::write_enum(const type_definition& type, std::string_view name) {
+  const auto value = std::ranges::find_if(type.values, [&](const enum_value& v) { return same_word(v.name, name); });
+  if (value == type.values.end()) return false;
+  append_json_string(data_, value->name);
+  return true;
+}
+
+bool answer_writer::write_leaf(const type_definition& type, const output& found) {
+  const auto& name = type.name;
+  if (const auto* text = found.get<std::string>()) {
+    if (type.is == type_definition::kind::enumeration) return write_enum(type, *text);
+    append_json_string(data_, *text);
+    return name != "Int" && name != "Float" && name != "Boolean";
   }
+  if (const auto* whole = found.get<std::int64_t>()) {
+    append_number(data_, *whole);
+    return name == "Float" || (name == "Int" && std::in_range<std::int32_t>(*whole));
+  }
+  if (const auto* number = found.get<float>()) {
+    append_number(data_, *number);
+    return name == "Float" && std::isfinite(*number);
+  }
+  if (const auto* flag = found.get<bool>()) {
+    data_ += *flag ? "true" : "false";
+    return name == "Boolean";
+  }
+  const auto* json = found.get<output::json>();
+  if (json) data_ += json->text;
+  return json && name == "JSON";
+}
+
+bool answer_writer::write_leaf(const type_definition& type, const json_value& found) {
+  if (type.is == type_definition::kind::enumeration) return found.is_string() && write_enum(type, found.as_string());
+  bool fits = true;
   if (type.name == "Int") {
     std::int64_t whole = 0;
     fits = found.get_int64(whole) && whole >= std::numeric_limits<std::int32_t>::min() && whole <= std::numeric_limits<std::int32_t>::max();

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "graphql/introspection.hpp"
+#include "graphql/output.hpp"
 #include "graphql/plan.hpp"
 
 namespace waggle::graphql {
@@ -32,6 +33,7 @@ class answer_writer {
   std::size_t bytes() const { return data_.size() + errors_.size(); }
 
   /// The next field of the operation. False: its absence leaves the whole answer without data.
+  bool add(const planned_field& field, const output& found);
   bool add(const planned_field& field, const json_value& found);
   bool add(const planned_field& field, const failure& why);
   /// A field about the schema or the type of the operation, if it is one.
@@ -40,9 +42,17 @@ class answer_writer {
   std::string take();
 
  private:
-  bool write(const planned_field& field, const type_ref& type, const json_value& found);
-  bool write_present(const planned_field& field, const type_ref& type, const json_value& found);
-  bool write_object(const planned_field& field, json_value found);
+  // A `Value` is an `output`, or the `json_value` of introspection.
+  template <class Value>
+  bool add_value(const planned_field& field, const Value& found);
+  template <class Value>
+  bool write(const planned_field& field, const type_ref& type, const Value& found);
+  template <class Value>
+  bool write_present(const planned_field& field, const type_ref& type, const Value& found);
+  template <class Value>
+  bool write_object(const planned_field& field, const Value& found);
+  bool write_leaf(const type_definition& type, const output& found);
+  bool write_enum(const type_definition& type, std::string_view name);
   bool write_leaf(const type_definition& type, const json_value& found);
   bool refuse(const planned_field& field, const failure& why);
   bool within_budget();

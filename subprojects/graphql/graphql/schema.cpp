@@ -81,13 +81,6 @@ boost::system::result<schema, fault> schema::read(std::string_view text) {
   return made;
 }
 
-void schema::bind(std::string_view of, std::string_view member) {
-  const auto dot = of.find('.');
-  auto& fields = definitions_.types.at(by_name_.at(of.substr(0, dot))).fields;
-  const auto field = std::ranges::find(fields, of.substr(dot + 1), &field_definition::name);
-  fields.at(static_cast<std::size_t>(field - fields.begin())).source = member;
-}
-
 const type_definition* schema::find(std::string_view name) const {
   const auto found = by_name_.find(name);
   return found == by_name_.end() ? nullptr : &definitions_.types[found->second];

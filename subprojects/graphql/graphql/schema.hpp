@@ -15,11 +15,6 @@ class schema {
   /// named and not there is a fault.
   static boost::system::result<schema, fault> read(std::string_view text);
 
-  /// The field is found under another name in what answers it. `of`: "Type.field"; `member`: its name there, "a.b" for a member
-  /// of a member, "" for the object itself, "?name" for whether it is there,
-  /// "#name" for the number of items in a list, "a|b" for the first of two that is there.
-  void bind(std::string_view of, std::string_view member);
-
   const type_definition* find(std::string_view name) const;
   /// What a list holds in the end; of types that this schema names.
   const type_definition& named(const type_ref& type) const { return *find(type.innermost()); }

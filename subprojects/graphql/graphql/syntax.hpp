@@ -88,7 +88,6 @@ struct field_definition {
   std::string name, description;
   std::vector<input_definition> arguments;
   type_ref type;
-  std::string source;  ///< the member of the result that holds it (schema::bind)
   const input_definition* argument(std::string_view wanted) const;
 };
 struct enum_value {

@@ -137,7 +137,7 @@ void tree_builder::on(tag<grammar::new_directive_name>, const lexeme& t) {
 
 void tree_builder::on(tag<grammar::new_field_name>, const lexeme& t) {
   auto& made = doc_.types.back().fields.emplace_back();
-  made.name = made.source = t.text;
+  made.name = t.text;
   made.description = take_description();
   inputs_ = &made.arguments;
 }

@@ -1,5 +1,5 @@
-// Tools that the conformance suites call, in place of the product's table (net/mcp/tool_table.cpp) and of its tools without a route
-// (net/mcp/merged_search.cpp): the linker takes these first.
+// Tools that the conformance suites call, in place of the product's table (net/mcp/tool_table.cpp) and of what they do
+// (net/mcp/tool_run.cpp): the linker takes these first.
 #include <algorithm>
 #include <array>
 #include <atomic>
@@ -41,9 +41,7 @@ const tool* find_tool(std::string_view name) {
   return it == all.end() ? nullptr : &*it;
 }
 
-bool is_batch(const tool&) { return false; }
-
-boost::asio::awaitable<result<std::string>> run_without_route(rest::handler_context& c, const tool& t, json_value) {
+boost::asio::awaitable<result<std::string>> run_tool(endpoint_context& c, const tool& t, json_value, rest::ignored_members&) {
   if (t.name == "test_error_handling") co_return failure(ec::bad_request, "This tool always fails");
   if (t.name == "test_reconnection") co_await pass(std::chrono::milliseconds(1500));
   if (t.name == "test_trigger_tool_change") {

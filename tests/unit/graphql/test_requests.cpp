@@ -19,12 +19,6 @@ const schema& types() {
       type Query { bee(id: ID!, age: Int = 3): Bee bees(input: Find!): [Bee!]! hello: String }
       type Mutation { kill(id: ID!): Bee! })");
     REQUIRE_MESSAGE(read.has_value(), (read ? std::string() : read.error().message));
-    read->bind("Bee.hive", "hive_name");
-    read->bind("Bee.self", "");
-    read->bind("Bee.hasNose", "?nose");
-    read->bind("Bee.noses", "noses|#nose");
-    read->bind("Bee.wings", "wings|#nose");
-    read->bind("Bee.noseTip", "face.tip");
     return std::move(*read);
   }();
   return made;
@@ -63,7 +57,7 @@ std::string answer(std::string_view text, std::string_view found) {
 }
 
 constexpr std::string_view maja =
-    R"({"id":"m","name":"Maja","age":7,"weight":0.19,"colour":"green","payload":{"a":[1,null]},"friends":[{"id":"w","name":null,"age":1}],"nose":[1,2,3],"face":{"tip":4},"wings":2,"hive_name":"h"})";
+    R"({"id":"m","name":"Maja","age":7,"weight":0.19,"colour":"green","payload":{"a":[1,null]},"friends":[{"id":"w","name":null,"age":1}],"nose":[1,2,3],"hasNose":true,"noseTip":4,"noses":3,"wings":2,"hive":"h","self":{"nose":[1,2,3]}})";
 
 }  // namespace
 
@@ -84,6 +78,27 @@ TEST_CASE("a root field beyond the budget is one error, and the others are answe
   CHECK(out.ends_with(R"("data":{"a":null,"b":{"id":"m"}}})"));
   CHECK(out.find(R"("path":["a"],"extensions":{"code":"PAYLOAD_TOO_LARGE")") != out.npos);
   CHECK((*parser.parse(out))["errors"].size() == 1);
+}
+
+TEST_CASE("a typed result is selected from, and held to the schema's types") {
+  const introspection itself(types());
+  const auto answer_from = [&itself](std::string_view text, const output& found) {
+    const auto made = planned(text);
+    answer_writer writer(types(), itself, {text, "r1"});
+    REQUIRE(made.has_value());
+    writer.add(made->fields.front(), found);
+    return writer.take();
+  };
+  output bee;
+  bee.set("id", "m").set("weight", 0.1F).set("colour", "green").set("payload", output::json{"[null]"});
+  bee.set("nose", std::vector<float>{1, 0.5}).set("hasNose", true).set("wings", 2).set("age", 1LL << 31);
+  bee.set("friends", output::list{bee});
+  CHECK(answer_from("{bee(id: 1) {n: name weight colour payload nose hasNose friends {id wings}}}", bee) ==
+        R"({"data":{"bee":{"n":null,"weight":0.1,"colour":"GREEN","payload":[null],"nose":[1,0.5],"hasNose":true,)"
+        R"("friends":[{"id":"m","wings":2}]}}})");
+  const auto too_old = answer_from("{bee(id: 1) {id friends {age}}}", bee);
+  CHECK(too_old.find(R"("path":["bee","friends",0,"age"])") != too_old.npos);
+  CHECK(too_old.ends_with(R"("data":{"bee":{"id":"m","friends":null}}})"));
 }
 
 TEST_CASE("arguments: literals, variables and defaults come to the same") {

@@ -6,7 +6,7 @@
 #include "base/json.hpp"
 #include "net/admin/damage.hpp"
 #include "net/admin/services.hpp"
-#include "net/graphql_front/resolvers.hpp"
+#include "net/graphql_front/routes.hpp"
 #include "net/mcp/desk.hpp"
 #include "net/qdrant/handlers.hpp"
 #include "net/qdrant/snapshots.hpp"
@@ -34,10 +34,9 @@ const route_table& whole_table() {
   static const auto whole = [] {
     route_table table;
     qdrant::add_routes(table, node);
-    add_graphql_routes(table);
     add_unbound(table, identity_routes, audit_routes, usage_routes, tenant_admin_routes, transfer_routes, backup_routes,
                 cluster_backup_routes, cluster_routes, replication_routes, store_routes, damage_routes, server_routes, mcp::endpoint_routes,
-                qdrant::snapshot_file_routes);
+                graphql_routes, qdrant::snapshot_file_routes);
     table.add(data_routes);
     return table;
   }();

@@ -1,0 +1,148 @@
+#include "net/rest/collection_calls.hpp"
+
+#include <algorithm>
+
+#include "actors/operations/collections.hpp"
+#include "actors/operations/query_result.hpp"
+#include "base/limits.hpp"
+#include "net/rest/shapes.hpp"
+#include "storage/index/product_codes.hpp"
+#include "storage/json/collection_request.hpp"
+#include "storage/text/analysis_settings.hpp"
+
+namespace waggle::rest {
+namespace {
+
+result<ops::wanted_collection> read_wanted_collection(handler_context& c, json_members members,
+                                                      std::string_view provider) {
+  auto defaults = c.config.collections;
+  if (const auto named = members["embedding_provider"]; named.is_string()) provider = named.as_string();
+  if (!provider.empty()) {
+    defaults.embedding_provider = provider;
+    if (const auto own = c.db.providers().dimension(defaults.embedding_provider, defaults.dimension))
+      defaults.dimension = static_cast<decltype(defaults.dimension)>(*own);
+  }
+  auto config = read_config(members, defaults, [&c](std::string_view name) { return c.scope.bare_name(name); });
+  if (!config) return config.error();
+  ops::wanted_collection wanted{std::move(*config), {}, true};
+  if (const auto analysis = members["text_analysis"]; !analysis.missing()) {
+    if (const auto valid = read_text_analysis(analysis); !valid) return valid.error();
+    wanted.notes.text_analysis = analysis.to_text();
+  }
+  return wanted;
+}
+
+}  // namespace
+
+ops::reply<collection_summary> create_collection_from(handler_context& c, json_members members,
+                                                      std::string_view default_provider) {
+  auto wanted = read_wanted_collection(c, members, default_provider);
+  if (!wanted) co_return wanted.error();
+  const auto made = co_await ops::create_collection(c, *wanted);
+  if (!made) co_return made.error();
+  collection_summary summary;
+  summary.record = *made->collection;
+  co_return summary;
+}
+
+ops::reply<collection_description> describe_collection(handler_context& c, const std::string& name) {
+  const auto reader = co_await c.db.open(c.scope, name, false);
+  if (!reader) co_return reader.error();
+  auto summary = co_await c.db.summarize(c.scope, *reader);
+  if (!summary) co_return summary.error();
+  collection_description found{std::move(*summary), (*reader)->history()};
+  co_return found;
+}
+
+std::string collection_document(const collection_description& found) {
+  std::string out;
+  json_writer w(out);
+  write_collection_members(w.begin_object(), found.summary);
+  w.key("vector_count_history").begin_array();
+  for (const auto& [at, count] : found.history)
+    w.begin_object().member("at", format_rfc3339(at)).member("count", count).end_object();
+  w.end_array().end_object();
+  return out;
+}
+
+ops::reply<collection_page> list_requested_collections(handler_context& c) {
+  const auto limit = query_number(c.http(), "limit", limits::list_page_items_max * 100, 1);
+  const auto offset = query_number(c.http(), "offset", 0);
+  if (!limit) co_return limit.error();
+  if (!offset) co_return offset.error();
+  auto all = co_await c.db.list(c.scope);
+  if (!all) co_return all.error();
+  collection_page page{std::move(*all)};
+  page.total = page.items.size();
+  ops::keep_page(page.items, *offset, *limit);
+  co_return page;
+}
+
+database_totals totals_of(std::span<const collection_summary> all) {
+  database_totals totals;
+  double numbers = 0;
+  double bits = 0;
+  for (const auto& one : all) {
+    const auto& config = one.record.config;
+    const auto points = static_cast<double>(one.counters.points);
+    const std::size_t codes =
+        config.quantization == "pq" ? product_codes::parts_for(config.dimension) : config.dimension;
+    totals.points += one.counters.points;
+    totals.bytes += size_bytes_of(one);
+    numbers += points * config.dimension;
+    bits += points * static_cast<double>(codes) * bits_of(config);
+  }
+  if (bits > 0) totals.compression_ratio = 32 * numbers / bits;
+  return totals;
+}
+
+std::string_view collection_status(const collection_summary& one) {
+  if (one.degraded) return "degraded";
+  return one.indexing ? "indexing" : "ready";
+}
+
+void write_indexing_status(json_writer& w, const collection_summary& one, unknown_values unknown) {
+  const bool nulls = unknown == unknown_values::null;
+  const auto documents = one.counters.documents;
+  w.key("indexing_status").begin_object().member("status", one.indexing ? "indexing" : "completed");
+  w.member("progress", one.progress()).member("total_documents", documents);
+  // Segments hold points. How many documents that is, is known only while each is one point.
+  if (!one.indexing || documents == one.counters.points) {
+    w.member("processed_documents", one.indexing ? std::min(one.sealed_points, documents) : documents);
+  } else if (nulls) {
+    w.key("processed_documents").null();
+  }
+  w.member("errors", one.build_errors);
+  if (nulls || one.build_began_ms != 0) write_time(w, "start_time", one.build_began_ms);
+  if (nulls || one.build_ended_ms != 0) write_time(w, "end_time", one.build_ended_ms);
+  w.end_object();
+}
+
+void write_sizes(json_writer& w, const collection_summary& one) {
+  const auto total = size_bytes_of(one);
+  const auto payload = one.counters.payload_bytes;
+  w.key("size").begin_object().member("total", format_bytes(total)).member("total_bytes", total);
+  w.member("index", format_bytes(one.index_bytes)).member("index_bytes", one.index_bytes);
+  w.member("payload", format_bytes(payload)).member("payload_bytes", payload).end_object();
+}
+
+void write_quantization(json_writer& w, const collection_config& config) {
+  w.key("quantization").begin_object().member("enabled", config.quantization != "none");
+  w.member("type", config.quantization).member("bits", bits_of(config)).end_object();
+}
+
+void write_hnsw(json_writer& w, const collection_config& config) {
+  w.key("hnsw").begin_object().member("m", config.hnsw.m).member("ef_construction", config.hnsw.ef_construction);
+  w.member("ef_search", config.hnsw.ef_search).end_object();
+}
+
+void write_providers(json_writer& w, const handler_context& c) {
+  w.key("providers").begin_array();
+  for (const auto& one : c.db.providers().list(c.config.collections.dimension)) {
+    w.begin_object().member("name", one.name).member("dimension", one.dimension);
+    w.member("default", one.name == c.config.collections.embedding_provider).end_object();
+  }
+  w.end_array();
+}
+
+}  // namespace waggle::rest

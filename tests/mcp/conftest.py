@@ -8,6 +8,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 from cluster_world import INBOUND_SECRET, World  # noqa: E402
 from mcp_client import Mcp  # noqa: E402
 from mock_hub import MockHub  # noqa: E402
+from model_server import ModelServer, providers_setting  # noqa: E402
 from node_fixtures import make_node, node, pytest_runtest_makereport  # noqa: E402,F401
 
 # Tests of other things must not meet these limits.
@@ -21,6 +22,13 @@ NO_LIMITS = {"auth.brute_force.failures": "10000", "hub.paths.get_quota": "", "q
 def mcp(node):
     """An open node, spoken to without sessions."""
     return Mcp(node.client())
+
+
+@pytest.fixture
+def model_node(make_node, tmp_path):
+    """With an embedding model, which is not the default provider, and a reranker."""
+    with ModelServer() as models:
+        yield make_node(settings=providers_setting(tmp_path, models.embedder(), models.reranker())).start()
 
 
 @pytest.fixture

@@ -5,6 +5,7 @@ import json
 import time
 
 STATELESS = "2026-07-28"
+CORE_PATH = "/mcp?tools=core"
 ACCEPT = "application/json, text/event-stream"
 META = {"io.modelcontextprotocol/protocolVersion": STATELESS, "io.modelcontextprotocol/clientCapabilities": {}}
 
@@ -51,7 +52,8 @@ class Events:
 class Mcp:
     """`revision`: what it speaks; with one that has sessions, `open` begins one."""
 
-    def __init__(self, client, revision=STATELESS):
+    def __init__(self, client, revision=STATELESS, path="/mcp"):
+        self.path = path
         self.client, self.revision, self.session = client, revision, None
         self.ids = itertools.count(1)
 
@@ -72,7 +74,7 @@ class Mcp:
         if self.revision == STATELESS:
             params["_meta"] = META
         body = {"jsonrpc": "2.0", "id": next(self.ids), "method": method, "params": params}
-        return self.client.post("/mcp", body, headers={**self.headers(method, params), **headers})
+        return self.client.post(self.path, body, headers={**self.headers(method, params), **headers})
 
     def stream(self, method, params=None, **headers):
         """The same as events."""

@@ -1,0 +1,85 @@
+"""Migrations and owner changes go on from what a killed node has left, also one that staged its copies under a name."""
+
+import hashlib
+import tarfile
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+import pytest
+
+from scripted_http import eventually
+
+ARCHIVE = Path(__file__).resolve().parents[1] / "fixtures" / "interrupted-migration.tar.xz"
+NO_LIMITS = {f"rate_limiting.default_requests_per_{span}": 10**6 for span in ("minute", "hour", "day")}
+MULTI_TENANT = {"cluster.enabled": "true", "cluster.trust": "local", **NO_LIMITS}
+ACME, BIRCH = "11111111-1111-4111-8111-111111111111", "22222222-2222-4222-8222-222222222222"
+SIZES = {"blank": 0, "copied": 1500, "partial": 4000}
+
+
+@pytest.fixture
+def tenants(make_world):
+    return make_world(**MULTI_TENANT).start()
+
+
+def acting_for(world, tenant):
+    return world.root(**{"x-hivehub-user-id": tenant})
+
+
+def fill(client, name, count):
+    config = {"dimension": 2, "metric": "euclidean", "description": "hives", "sharding": {"shard_count": 2}}
+    client.ok("POST", "/collections", {"name": name, **config})
+    for first in range(0, count, 500):
+        points = [{"id": n, "vector": [1, n % 7], "payload": {"n": n % 3}} for n in range(first, first + 500)]
+        client.ok("PUT", f"/collections/{name}/points", {"points": points})
+
+
+def sizes(client):
+    return {one["name"]: one["vector_count"] for one in client.ok("GET", "/collections")["collections"]}
+
+
+def assert_whole(client, name, count):
+    pages = (client.ok("GET", f"/collections/{name}/vectors?limit=500&offset={at}") for at in range(0, count, 500))
+    found = {int(one["id"]): (one["vector"], one["payload"]) for page in pages for one in page["vectors"]}
+    assert found == {n: ([1, n % 7], {"n": n % 3}) for n in range(count)}
+    assert client.ok("GET", f"/collections/{name}")["description"] == "hives"
+
+
+@pytest.mark.parametrize(("step", "phase"), [("finish", "finished"), ("rollback", "rolled_back")])
+def test_the_migration_of_an_earlier_build_comes_to_its_end(make_world, step, phase):
+    world = make_world(**MULTI_TENANT)
+    with tarfile.open(ARCHIVE) as archive:
+        archive.extractall(world.node.directory)
+    plan = (world.node.directory / "plan").read_text()
+    operator, acme = world.start().root(), acting_for(world, ACME)
+    eventually(lambda: operator.ok("GET", f"/hub/migration/{plan}")["phase"] == "executed")
+    assert sizes(acme) == SIZES
+    for name, count in SIZES.items():
+        assert_whole(acme, name, count)
+    eventually(lambda: operator.post(f"/hub/migration/{step}", {"plan_id": plan}).status in (200, 202))
+    eventually(lambda: operator.ok("GET", f"/hub/migration/{plan}")["phase"] == phase)
+    unowned = {one["name"]: one["vector_count"] for one in operator.ok("GET", "/hub/migration")["collections"]}
+    assert (sizes(acme), unowned) == ((SIZES, {}) if step == "finish" else ({}, SIZES))
+
+
+def give(world):
+    return world.root().request("PATCH", f"/collections/user_{ACME}:docs", {"owner_id": BIRCH})
+
+
+def test_an_owner_change_removes_the_named_copy_of_an_earlier_build(tenants):
+    acme, birch = acting_for(tenants, ACME), acting_for(tenants, BIRCH)
+    fill(acme, "docs", 1000)
+    fill(birch, f"migration-{hashlib.sha256(ACME.encode()).hexdigest()[:32]}-{1:016x}", 500)
+    assert give(tenants).status == 200
+    assert (sizes(acme), sizes(birch)) == ({}, {"docs": 1000})
+    assert_whole(birch, "docs", 1000)
+
+
+def test_the_new_owner_never_sees_a_partial_copy(tenants):
+    birch = acting_for(tenants, BIRCH)
+    fill(acting_for(tenants, ACME), "docs", 8000)
+    with ThreadPoolExecutor(1) as pool:
+        given = pool.submit(give, tenants)
+        while not given.done():
+            assert sizes(birch) in ({}, {"docs": 8000})
+    assert given.result().status == 200
+    assert_whole(birch, "docs", 8000)

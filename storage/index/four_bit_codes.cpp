@@ -27,8 +27,7 @@ constexpr float first_positive = 8, code_zero = 7.5F, query_max = 127;
 constexpr float best_step = 0.335F;
 
 #ifdef __x86_64__
-// NOLINTBEGIN(portability-simd-intrinsics,cppcoreguidelines-pro-type-reinterpret-cast,*-avoid-c-arrays): Highway 1.0
-// cannot multiply bytes
+// Intrinsics, because Highway 1.0 cannot multiply bytes.
 
 /// Of 32 bytes of a row, in 16 sums.
 [[gnu::always_inline, gnu::target("avx2")]] inline __m256i products(const std::int8_t* row, const std::int8_t* query) {
@@ -94,7 +93,6 @@ void products(const std::int8_t* query, const std::int8_t* codes, std::size_t ro
   fastest(query, codes, row_bytes, rows, ahead, out);
 }
 
-// NOLINTEND(portability-simd-intrinsics,cppcoreguidelines-pro-type-reinterpret-cast,*-avoid-c-arrays)
 #else
 void products(const std::int8_t*, const std::int8_t*, std::size_t, std::span<const std::uint32_t>,
               std::span<const std::uint32_t>, float*) {
@@ -177,7 +175,6 @@ void four_bit_query::distances_to(const std::uint32_t* rows, std::size_t count, 
 void four_bit_query::distances_before(const std::uint32_t* rows, std::size_t count, std::span<const std::uint32_t> next,
                                       float* out) const {
   const auto* numbers = codes_->numbers_.data();
-  // NOLINTNEXTLINE(cppcoreguidelines-pro-type-reinterpret-cast): `code_rows` has signed bytes
   const auto* bytes = reinterpret_cast<const std::int8_t*>(codes_->codes_.data());
   products(values_.data(), bytes, codes_->row_bytes_, {rows, count}, next, out);
   for (const auto row : next) __builtin_prefetch(numbers + row);

@@ -103,7 +103,7 @@ void smallest(std::span<const float> values, std::span<std::uint32_t> positions)
   constexpr std::uint32_t position_mask = panel_kernels::rows_max - 1, last = ~0U, sign = 1U << 31U;
   const hn::RebindToUnsigned<float_tag> d;
   const hn::RebindToSigned<float_tag> ints;
-  // NOLINTNEXTLINE(cppcoreguidelines-pro-type-member-init): only what is written is read
+  // Not initialized: only what is written is read.
   alignas(64) std::array<std::uint32_t, panel_kernels::rows_max> keys;
   auto position = hn::Iota(d, 0);
   const auto end = hn::Set(d, static_cast<std::uint32_t>(values.size()));

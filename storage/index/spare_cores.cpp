@@ -10,10 +10,8 @@
 namespace waggle {
 namespace {
 
-// NOLINTBEGIN(cppcoreguidelines-avoid-non-const-global-variables): the cores are the process's
 std::atomic<std::size_t> busy_cores{0};
 thread_local std::size_t allowed_cores = 1;
-// NOLINTEND(cppcoreguidelines-avoid-non-const-global-variables)
 
 bool take_core(std::size_t cores) {
   auto busy = busy_cores.load();

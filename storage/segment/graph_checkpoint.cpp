@@ -46,7 +46,6 @@ std::string graph_checkpoint::header() const {
 }
 
 std::uint32_t graph_checkpoint::vector_checksum(std::size_t row) const {
-  // NOLINTNEXTLINE(cppcoreguidelines-pro-type-reinterpret-cast): the bytes of the floats
   return crc32c({reinterpret_cast<const char*>(of_.block.row(row)), of_.block.dimension * sizeof(float)});
 }
 

@@ -103,7 +103,6 @@ TEST_CASE("a build that is interrupted twice goes on where it was, and its graph
 TEST_CASE("a golden graph checkpoint gives the links of the rows that are still the same") {
   small_checkpoint small;
   const auto golden = std::string(WAGGLE_GOLDEN) + "/graph_checkpoint_v1.bin";
-  // NOLINTNEXTLINE(concurrency-mt-unsafe): one thread
   if (std::getenv("WAGGLE_GOLDEN_WRITE") != nullptr) write_file(golden, read_file(small.path));
   CHECK(read_file(golden) == read_file(small.path));
   graph_checkpoint checkpoint(small.directory.path(), small.of);

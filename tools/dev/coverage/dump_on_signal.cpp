@@ -2,7 +2,7 @@
 // they send SIGUSR1: the process writes its counters and then dies as abruptly as the test meant it to.
 #include <csignal>
 
-// NOLINTNEXTLINE(bugprone-reserved-identifier,readability-identifier-naming): libgcov's name
+// NOLINTNEXTLINE(bugprone-reserved-identifier): libgcov's name
 extern "C" void __gcov_dump();
 
 namespace {

@@ -1,0 +1,17 @@
+"""The query route gives a key no search that its list of functions lacks."""
+
+from identity_world import new_tenant
+
+
+def test_a_query_needs_the_function_of_its_kind(tenants):
+    owner = tenants.key_client(tenant_id=new_tenant(), permissions=["ADMIN"])
+    owner.ok("POST", "/collections", {"name": "docs", "dimension": 2})
+    bodies = [{"vector": [1, 0]}, {"text": "honey"}, {"vector": [1, 0], "text": "honey"}]
+    for functions, statuses in (
+        (["search"], [200, 403, 403]),
+        (["search", "search_semantic"], [200, 200, 403]),
+        (["search", "search_hybrid"], [200, 403, 200]),
+        (["search_semantic", "search_hybrid"], [403, 403, 403]),
+    ):
+        client = tenants.key_client(owner, permissions=["READ_ONLY"], allowed_functions=functions)
+        assert [client.post("/collections/docs/query", body).status for body in bodies] == statuses

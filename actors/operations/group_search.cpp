@@ -101,15 +101,26 @@ class group_search {
     }
   }
 
-  /// A filter would change the ranks of a fusion, so it goes deeper instead. The first page comes from one depth, where
-  /// scores can be compared. Later pages take what greater depths add, so that pages do not overlap.
+  /// A filter changes the ranks of a fusion, so it first goes deeper. The first page comes from one depth, where scores
+  /// can be compared. Later pages take what greater depths add, so that pages do not overlap.
   result<void> deepen_fusion() {
-    for (auto depth = std::max(first_depth(), first_fusion_depth_min);; depth = deeper(depth)) {
-      const auto found = best(depth);
+    std::optional<float> ceiling;  // of the scores, once the known groups are excluded
+    for (auto depth = std::max(first_depth(), first_fusion_depth_min);;) {
+      auto found = best(depth);
       if (!found) return found.error();
-      if (groups_.size() < page_size_) forget_groups();
+      for (auto& point : *found) point.score = std::min(point.score, ceiling.value_or(point.score));
+      if (!ceiling && groups_.size() < page_size_) forget_groups();
+      const auto known = groups_.size();
       open_groups(*found);
       if (groups_.size() == groups_max_ || found->size() < depth || depth == grouped_points_max) return {};
+      if (depth <= unfiltered_depth_max) {
+        depth = deeper(depth);
+        continue;
+      }
+      if (ceiling && groups_.size() == known) depth = deeper(depth);
+      ceiling = found->back().score;
+      exclude_known_groups();
+      for (auto& source : query_.prefetch) source.accept = query_.accept;
     }
   }
 

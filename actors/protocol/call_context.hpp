@@ -151,9 +151,11 @@ class call_context {
     char permission_class = 0;                 ///< if it turned out to need more than its route's
     bool call_failed = false;                  ///< one of `calls` is recorded as a failure
     std::optional<ec> batch_outcome;           ///< `ok` if any item succeeded, else why the first one failed
+    std::string_view function;                 ///< for metrics, if the body decides it; static storage
   };
   const observations& seen() const { return seen_; }
   void needs_class(char permission_class) { seen_.permission_class = permission_class; }
+  void counts_as(std::string_view function) { seen_.function = function; }
   void calls_route() { ++seen_.calls; }
   void saw_failed_call() { seen_.call_failed = true; }
   /// For a batch that answers 200 and gives each item a status.

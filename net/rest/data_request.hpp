@@ -26,7 +26,7 @@ result<void> batch_fits(handler_context& c, json_value list, std::string_view fi
 /// An array of ids; `field` names it in errors.
 result<std::vector<std::string>> read_ids(json_value list, std::string_view field);
 
-/// Checks the function that the query needs beside `search`.
+/// Checks the function that the query needs beside `search`. Metrics count the query under it.
 result<void> authorize_query(const ops::context& c, const ops::search_request& request);
 
 }  // namespace waggle::rest

@@ -153,7 +153,8 @@ void pipeline::count(const route_match& match, const http_request& request, int 
     std::string label;
     if (config_.metrics.collection_labels && !seen.collection.empty() && outcome.who)
       label = canonical_name(context_of(*outcome.who).tenant(), seen.collection);
-    work_.count({m.work, label, status < 400, seconds, seen.results, seen.visited_nodes});
+    const auto kind = seen.function.empty() ? m.work : work_kind_of(seen.function);
+    work_.count({kind, label, status < 400, seconds, seen.results, seen.visited_nodes});
   }
   if (constexpr std::string_view backups = "backup."; matched && outcome.who && !outcome.elsewhere && match.found->function.starts_with(backups))
     count_backup_operation(metrics_, match.found->function.substr(backups.size()), status < 400);

@@ -63,6 +63,7 @@ answer serve_in_context(handler_context& c, decltype(&read_semantic_search) deco
 
 result<void> authorize_query(const ops::context& c, const ops::search_request& request) {
   const auto function = function_of_query(request);
+  c.scope.counts_as(function);
   return c.who && function != "search" ? c.checks.authorize(*c.who, 'R', function) : result<void>();
 }
 

@@ -114,6 +114,19 @@ def test_a_text_is_embedded_once_if_the_collection_has_a_model(client, models):
         assert len(models.calls) == calls
 
 
+def test_metrics_count_a_query_by_what_it_sends(client):
+    def counted(kind):
+        lines = client.get("/prometheus/metrics").text.splitlines()
+        return sum(
+            float(line.split()[-1]) for line in lines if "search_requests_total{" in line and f'"{kind}"' in line
+        )
+
+    for kind, body in zip(("vector", "text", "hybrid"), MODES.values(), strict=True):
+        before = counted(kind)
+        query(client, **body)
+        assert counted(kind) == before + 1
+
+
 def test_a_hit_shows_what_was_asked_for(client):
     def shown(**body):
         (hit,) = query(client, vector=NEAR, limit=1, **body)
@@ -137,6 +150,18 @@ def test_groups_follow_the_whole_ranking(client, mode, key):
 def test_pages_of_hybrid_groups_hold_each_document_once(client):
     pages = [query(client, **MODES["hybrid"], group_by="parent_id", limit=7, offset=n) for n in range(0, 49, 7)]
     assert members(flat(pages)) == flat(grouped(fused(client, 1000), 1))
+
+
+def test_hybrid_groups_are_found_behind_thousands_of_better_points(client):
+    points = [
+        {"id": n, "vector": [1, n / 1000], "payload": {"content": "honey" + " wax" * (n // 2000), "kind": n // 2000}}
+        for n in range(4001)
+    ]
+    client.ok("POST", "/collections", {"name": "kinds", "dimension": 2})
+    client.ok("POST", "/collections/kinds/points", {"points": points})
+    found = query(client, "kinds/query", vector=[1, 0], text="honey", group_by="kind")
+    assert members(found) == [(0, "0"), (1, "2000"), (2, "4000")]
+    assert found[0]["score"] > found[1]["score"] >= found[2]["score"]
 
 
 def test_one_request_fuses_reranks_and_groups(client):

@@ -7,6 +7,7 @@
 #include "actors/operations/chunked_texts.hpp"
 #include "actors/operations/collections.hpp"
 #include "actors/operations/execution.hpp"
+#include "actors/operations/inference.hpp"
 #include "actors/operations/lost_vectors.hpp"
 #include "actors/operations/query_stages.hpp"
 #include "actors/operations/uuid_ids.hpp"
@@ -99,6 +100,7 @@ result<void> fit_examples(query_step& step) {
 reply<void> resolve(context& c, const open_collection& in, std::span<query_request> queries) {
   // By collection, where "" is this one, and by the vector's name.
   std::map<std::pair<std::string, std::string>, std::vector<example*>> named;
+  std::vector<pending_vector> documents;
   std::size_t floats = 0;
   result<void> fine;
   for (auto& q : queries)
@@ -120,6 +122,7 @@ reply<void> resolve(context& c, const open_collection& in, std::span<query_reque
         for (auto& e : *list) {
           floats += std::max<std::size_t>(e.vector.values.size(), step.target.space.layout.dimension);
           if (e.id) named[{step.lookup_from.value_or(""), name}].push_back(&e);
+          if (e.text) documents.push_back({&*e.text, &step.target, &e.vector});
         }
     });
   if (!fine) co_return fine.error();
@@ -137,6 +140,7 @@ reply<void> resolve(context& c, const open_collection& in, std::span<query_reque
     auto done = co_await std::move(work);
     if (!done) co_return done.error();
   }
+  if (!documents.empty()) fine = co_await embed_queries(c, in.reader->record(), documents);
   for (auto& q : queries)
     each_step(q.root, [&fine](query_step& step) {
       if (fine) fine = fit_examples(step);

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/operations/document.hpp"
 #include "actors/operations/formula.hpp"
 #include "actors/operations/ordering.hpp"
 #include "actors/operations/payload_parts.hpp"
@@ -47,6 +48,7 @@ inline id_place place_of(const row_fields& row) { return {row.id, row.integer_id
 struct example {
   std::optional<point_id> id;
   named_vector vector;  ///< its name, if it has one, stands for the step's `using_name`
+  std::optional<document> text = {};  ///< what `vector` is to be made from
 };
 
 /// Maximal marginal relevance among the nearest points.

@@ -6,6 +6,7 @@
 #include <limits>
 
 #include "actors/operations/known_members.hpp"
+#include "net/qdrant/documents.hpp"
 #include "net/qdrant/members.hpp"
 
 namespace waggle::qdrant {
@@ -117,6 +118,10 @@ result<void> example_reader::add(const json_value& json, std::string_view field,
     auto id = rest::read_id(json, field);
     if (!id) return id.error();
     e.id = std::move(*id);
+  } else if (asks_inference(json)) {
+    auto text = read_document(json, field);
+    if (!text) return text.error();
+    e.text = std::move(*text);
   } else {
     auto vector = read_vector(json, field);
     if (!vector) return vector.error();

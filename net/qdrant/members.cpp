@@ -111,6 +111,7 @@ std::vector<member_rule> make_member_rules() {
        searches,
        "is not supported; send the prefetches as a batch to see their scores",
        true},
+      {"max_sparse_dims", {}, {}, {nested}, "is not supported, because sparse search is exact; remove it", true},
       {"on_error", {}, {}, {nested}, "must be fail_batch; send the queries one by one to get the error of each", true},
       {"payloads", {"payload"}, {point_columns}, {}},
   };

@@ -222,6 +222,8 @@ class reader {
       step.what = kind::sample;
       return {};
     }
+    if (!query["formula"].present() && !query["text"].missing())
+      return unsupported("query.text", R"(needs a model, such as "model": "Qdrant/bm25"; ranking by a text index is not supported)");
     if (!query["formula"].present()) return failure::validation("query", "is none of the known queries");
     if (step.prefetch.empty()) return failure::validation("prefetch", "is required: a formula rescores the results of a prefetch");
     auto read = formula::parse(query, collection_);

@@ -1,4 +1,5 @@
 // What the service is and how it does.
+#include "net/qdrant/client_version.hpp"
 #include "net/qdrant/envelope.hpp"
 #include "net/rest/node_lines.hpp"
 #include "net/rest/node_state.hpp"
@@ -6,8 +7,9 @@
 namespace waggle::qdrant {
 
 answer version(service_context& c) {
+  const auto told = version_for(c.http().header("user-agent").value_or(""), c.config.qdrant.compat_version);
   std::string out;
-  json_writer(out).begin_object().member("title", "waggle - vector database").member("version", c.config.qdrant.compat_version)
+  json_writer(out).begin_object().member("title", "waggle - vector database").member("version", told)
       .member("commit", "").member("waggle_version", c.node.version).end_object();
   co_return rest::json_response(std::move(out));
 }

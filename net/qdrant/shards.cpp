@@ -1,7 +1,6 @@
 // Where a collection's shards are.
 #include <vector>
 
-#include "actors/cluster/membership.hpp"
 #include "net/qdrant/envelope.hpp"
 #include "net/rest/node_lines.hpp"
 

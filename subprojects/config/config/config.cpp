@@ -10,6 +10,7 @@
 #include "config/cluster_backup_settings.hpp"
 #include "config/home_path.hpp"
 #include "config/layers.hpp"
+#include "config/qdrant_defaults.hpp"
 
 namespace waggle {
 
@@ -56,7 +57,7 @@ class config_loader {
     judge_vectorizer_keys(file.vectorizer_only);
     expand_paths();
     replace_data_dir();
-    apply_qdrant_defaults();
+    for (auto& [path, value] : qdrant_defaults(made_)) made_.entries_[path].value = std::move(value);
     judge_effects();
     check_hub_switch();
     check_config_rules(made_, problems_);
@@ -149,21 +150,6 @@ class config_loader {
     const auto data_dir = made_.text("data_dir");
     for (auto& [path, entry] : made_.entries_)
       if (entry.value.text.starts_with("{data_dir}")) entry.value.text.replace(0, 10, data_dir);
-  }
-
-  /// With Qdrant's key, the node stands in for that server: keys that nobody has set get its ports and sizes.
-  void apply_qdrant_defaults() {
-    if (made_.text("qdrant.api_key").empty()) return;
-    const auto& host = made_.text("server.host");
-    const auto address = host == "localhost" ? "127.0.0.1" : host.find(':') == host.npos ? host : "[" + host + "]";
-    const std::pair<std::string_view, std::string> defaults[] = {
-        {"auth.enabled", "true"},        {"qdrant.listen", address + ":6333"}, {"qdrant.grpc_listen", address + ":6334"},
-        {"limits.max_batch", "1000000"}, {"limits.max_payload_kb", "32768"}};
-    for (const auto& [path, text] : defaults) {
-      auto key = *find_config_key(path);
-      key.fallback = text;
-      if (auto& entry = made_.entries_[key.path]; entry.origin.layer == config_layer::standard) entry.value = default_value(key);
-    }
   }
 
   /// A key of a later release may be written down already; one that would promise something may not.

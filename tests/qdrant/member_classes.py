@@ -36,6 +36,7 @@ EXAMPLES = {
     "StrictModeSparse": {"max_length": 2},
     "ScalarQuantization": {"scalar": {"type": "int8"}},
     "ScalarQuantizationConfig": {"type": "int8"},
+    "TurboQuantization": {"turbo": {}},
     "ProductQuantization": {"product": {}},
     "BinaryQuantization": {"binary": {}},
     "ChangeAliasesOperation": {"actions": []},
@@ -169,7 +170,9 @@ WORKS = {
     "ScalarType": "int8",
     "Disabled": "Disabled",
     "BinaryQuantizationConfig": "encoding",
-    "BinaryQuantizationEncoding": "one_bit",
+    "BinaryQuantizationEncoding": "one_bit one_and_half_bits two_bits",
+    "TurboQuantQuantizationConfig": "bits",
+    "TurboQuantBitSize": "bits1 bits1_5 bits2 bits4",
     "PayloadSchemaType": " ".join(INDEX_TYPES),
     **{f"{kind.title()}IndexType": kind for kind in INDEX_TYPES},
     "TextIndexParams": "tokenizer min_token_len max_token_len lowercase ascii_folding stopwords stemmer",
@@ -219,18 +222,16 @@ REFUSED = {
     "SnapshotRecover.checksum": "0" * 64,
     **dict.fromkeys(f"Language.{name}" for name in NO_STOPWORDS.split()),
     **dict.fromkeys(("ShardingMethod.custom", "SnapshotPriority.replica")),
-    **dict.fromkeys(("BinaryQuantizationEncoding.two_bits", "BinaryQuantizationEncoding.one_and_half_bits")),
 }
 
 # Types that are refused as a whole: a value, and what the error must name. A sparse vector is refused where the
-# collection's vector is dense, as it is here.
+# collection's vector is dense, as it is here, and a document whose model the node lacks.
 REFUSED_TYPES = {
     "SparseVector": (SPARSE, "sparse"),
     "NamedSparseVector": ({"name": "", "vector": SPARSE}, "sparse"),
     "Document": ({"text": "bees", "model": "m"}, "model"),
     "Image": ({"image": "bees", "model": "m"}, "model"),
     "InferenceObject": ({"object": "bees", "model": "m"}, "model"),
-    "TurboQuantization": ({"turbo": {}}, "turbo"),
 }
 
 

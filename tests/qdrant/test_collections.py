@@ -6,7 +6,7 @@ from qdrant_routes import Qdrant
 
 def test_service(node, qdrant):
     about = qdrant.request("GET", "").json()
-    assert about["title"] and about["version"] == "1.18.0" and about["waggle_version"] and "commit" in about
+    assert about["title"] and about["version"] == "1.20.0" and about["waggle_version"] and "commit" in about
     for path, text in (("/healthz", "healthz check passed"), ("/livez", "livez check passed"), ("/readyz", "all shards are ready")):
         assert qdrant.request("GET", path).text == text
     qdrant.collection()
@@ -44,7 +44,7 @@ def test_forms_of_a_creation(qdrant):
 
 
 @pytest.mark.parametrize("body, status, code", [
-    ({}, 400, "VALIDATION_ERROR"),
+    ({"size": 2, "distance": "Dot"}, 400, "VALIDATION_ERROR"),
     ({"vectors": {"size": 2, "distance": "Hamming"}}, 400, "VALIDATION_ERROR"),
     ({"vectors": {"size": 0, "distance": "Dot"}}, 422, "VALIDATION_ERROR"),
     ({"vectors": {"distance": "Dot"}}, 400, "VALIDATION_ERROR"),
@@ -52,8 +52,8 @@ def test_forms_of_a_creation(qdrant):
     ({"vectors": {"size": 2, "distance": "Dot", "multivector_config": {"comparator": "mean"}}}, 400, "VALIDATION_ERROR"),
     ({"vectors": {"size": 2, "distance": "Dot"}, "sharding_method": "custom"}, 400, "VALIDATION_ERROR"),
     ({"vectors": {"size": 2, "distance": "Dot"}, "metadata": []}, 400, "VALIDATION_ERROR"),
-    ({"vectors": {"size": 2, "distance": "Dot"}, "quantization_config": {"binary": {"encoding": "two_bits"}}}, 501, "NOT_IMPLEMENTED"),
-    ({"vectors": {"size": 2, "distance": "Dot"}, "quantization_config": {"binary": {"encoding": "two_bits"}}}, 501, "NOT_IMPLEMENTED"),
+    ({"vectors": {"size": 2, "distance": "Dot"}, "quantization_config": {"binary": {"encoding": "three_bits"}}}, 400, "VALIDATION_ERROR"),
+    ({"vectors": {"size": 2, "distance": "Dot"}, "quantization_config": {"turbo": {"bits": 4}}}, 400, "VALIDATION_ERROR"),
     ({"vectors": {"size": 2, "distance": "Dot"}, "quantization_config": {"scalar": {"type": "int4"}}}, 400, "VALIDATION_ERROR"),
     ("{", 400, "PARSE_ERROR"),
 ])

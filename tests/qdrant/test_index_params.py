@@ -51,7 +51,7 @@ def test_a_new_quantization_forgets_the_old_hints_and_shows_no_malformed_one(api
 def test_quantization_under_its_short_name(api):
     api.collection(quantization=INT8)
     assert (config(api)["quantization_config"], in_force(api)[2]) == (INT8, "sq8")
-    assert "turbo" in api.refused("PATCH", DOCS, {"quantization": {"turbo": {}}})["message"]
+    assert "turbo" in api.refused("PATCH", DOCS, {"quantization": {"turbo": {"bits": "bits3"}}})["message"]
     api.ok("PATCH", DOCS, {"quantization": "Disabled"})
     assert in_force(api)[2] == "none"
 

@@ -5,8 +5,8 @@ import json
 from grpc_examples import METHODS, POOL
 
 SERVICES = ("qdrant.Points", "qdrant.Collections", "qdrant.Snapshots", "qdrant.Qdrant")
-# Clients from 1.21 on always send it.
-NEWER_WAIT = {"CreateSnapshotRequest": 2, "DeleteSnapshotRequest": 3}
+# Optional parts of responses. The first two answer members that a request is refused for.
+NEVER_SENT = {"ScoredPoint": "prefetch", "BatchResult": "error", "CollectionInfo": "created_at"}
 SCALARS = {1: "double", 2: "float", 3: "int64", 4: "uint64", 5: "int32", 8: "bool", 9: "string", 13: "uint32"}
 
 
@@ -56,8 +56,8 @@ def test_every_field_has_the_clients_number_type_and_values(translate):
         ignored |= {name for field in fields if field.pop("ignored")}
         # A response never reports the hardware and inference that it used.
         expected = {field.name: described(field) for field in theirs.fields if field.name != "usage"}
-        if name in NEWER_WAIT:
-            expected["wait"] = {"number": NEWER_WAIT[name], "name": "wait", "count": "optional", "type": "bool"}
+        if short(name) in NEVER_SENT:
+            del expected[NEVER_SENT[short(name)]]
         assert {field["name"]: {**field, "type": short(field["type"])} for field in fields} == expected, name
         assert len([oneof for oneof in theirs.oneofs if not oneof.name.startswith("_")]) <= 1, name
     assert ignored == {"VectorOutput"}, "only the deprecated form of a vector in a response is left out"

@@ -29,7 +29,8 @@ RUN chmod 644 /etc/waggle/waggled.yml && chmod 755 /usr/local/bin/waggle-healthc
 USER 10001:10001
 WORKDIR /var/lib/waggle
 VOLUME /var/lib/waggle
-EXPOSE 15002
+# The last two are Qdrant's, and are open with qdrant.api_key.
+EXPOSE 15002 6333 6334
 
 HEALTHCHECK --interval=10s --timeout=5s --start-period=5m --retries=3 CMD ["waggle-healthcheck"]
 

@@ -117,8 +117,7 @@ result<std::string> merged_at(const json_value& value, trail way, const json_val
 
 result<std::vector<payload_path>> read_keys(const json_value& list, std::string_view field) {
   if (!list.is_array()) return failure::validation(field, "must be an array of keys");
-  constexpr std::size_t keys_max = 256;  // each is looked for in every member of every payload
-  if (list.size() > keys_max) return failure::validation(field, "holds more than 256 keys");
+  if (list.size() > listed_keys_max) return failure::validation(field, "holds more than 256 keys");
   std::vector<payload_path> keys;
   for (const auto element : list.as_array()) {
     const json_value key(element);

@@ -19,6 +19,7 @@ struct payload_selection {
   bool is_unchanged() const { return whole && !only && without.empty(); }
   bool any() const { return whole || only || !without.empty(); }
 };
+constexpr std::size_t listed_keys_max = 256;  ///< each is looked for in every member of every payload
 /// An array of keys; `field` names it in errors.
 result<std::vector<payload_path>> read_keys(const json_value& list, std::string_view field);
 

@@ -30,6 +30,8 @@ class handler_ticket {
   handler_ticket(const handler_ticket&) = delete;
   handler_ticket& operator=(const handler_ticket&) = delete;
 
+  bool is_queued() const { return queued_; }
+
   /// Await the result while the ticket lives.
   template <class T>
   boost::asio::awaitable<T> run(boost::asio::awaitable<T> handler) const {

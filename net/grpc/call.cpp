@@ -4,6 +4,7 @@
 #include <exception>
 
 #include "net/grpc/method_codec.hpp"
+#include "net/grpc/response_encoder.hpp"
 #include "net/grpc/status.hpp"
 #include "net/http/error_body.hpp"
 #include "net/http/protocol_header.hpp"
@@ -107,7 +108,7 @@ result<void> call::read_call_options() {
   return {};
 }
 
-boost::asio::awaitable<void> call::run(codec_handler& routes) {
+boost::asio::awaitable<void> call::run(rest::codec_handler& routes, const qdrant::collection_services& services) {
   if (closed_) co_return;
   count_unreserved();
   const auto called = check_headers();
@@ -116,7 +117,7 @@ boost::asio::awaitable<void> call::run(codec_handler& routes) {
     home_->handler.answered_by_server(request_, refusal.status, called.error().code);
     co_return respond(std::move(refusal));
   }
-  const method_codec codec(**called);
+  method_codec codec(**called, services);
   http_response response;
   try {
     response = co_await routes.handle_encoded(request_, codec);

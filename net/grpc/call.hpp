@@ -17,7 +17,8 @@
 #include "net/grpc/message_reader.hpp"
 #include "net/grpc/methods.hpp"
 #include "net/http/exchange.hpp"
-#include "net/http/request_codec.hpp"
+#include "net/qdrant/handlers.hpp"
+#include "net/rest/request_codec.hpp"
 
 namespace waggle::grpc {
 
@@ -44,7 +45,7 @@ class call final : private exchange {
   void close();
 
   /// Once its headers are complete.
-  boost::asio::awaitable<void> run(codec_handler& routes);
+  boost::asio::awaitable<void> run(rest::codec_handler& routes, const qdrant::collection_services& services);
   /// Gives up on a client that sends its message, or reads the response, too slowly.
   void check_pace(std::int64_t now_us);
 

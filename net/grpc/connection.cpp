@@ -41,9 +41,11 @@ class grpc_connection final : public connection,
                               public std::enable_shared_from_this<grpc_connection> {
  public:
   grpc_connection(std::shared_ptr<shard> home, tcp_socket socket, const asio::ip::address& peer,
-                  std::shared_ptr<asio::ssl::context> tls, codec_handler& routes)
+                  std::shared_ptr<asio::ssl::context> tls, rest::codec_handler& routes,
+                  qdrant::collection_services services)
       : home_(std::move(home)),
         routes_(routes),
+        services_(std::move(services)),
         tls_context_(std::move(tls)),
         socket_(std::move(socket)),
         session_(*this, home_->options.header_bytes_max) {
@@ -156,7 +158,7 @@ class grpc_connection final : public connection,
     const auto self = shared_from_this();
     const auto running = std::move(one);  // it must be destroyed before its connection
     ++running_calls_;
-    co_await running->run(routes_);
+    co_await running->run(routes_, services_);
     --running_calls_;
   }
 
@@ -262,7 +264,8 @@ class grpc_connection final : public connection,
   }
 
   const std::shared_ptr<shard> home_;
-  codec_handler& routes_;
+  rest::codec_handler& routes_;
+  const qdrant::collection_services services_;
   const std::shared_ptr<asio::ssl::context> tls_context_;
   tcp_socket socket_;
   std::optional<asio::ssl::stream<tcp_socket&>> tls_;
@@ -280,12 +283,12 @@ class grpc_connection final : public connection,
 
 }  // namespace
 
-listener_protocol protocol_for(codec_handler& routes) {
+listener_protocol protocol_for(rest::codec_handler& routes, const qdrant::collection_services& services) {
   static_cast<void>(all_methods());  // no call shall wait for the tables
-  return [&routes](std::shared_ptr<shard> home, tcp_socket socket, const asio::ip::address& peer,
-                   std::shared_ptr<asio::ssl::context> tls) {
+  return [&routes, services](std::shared_ptr<shard> home, tcp_socket socket, const asio::ip::address& peer,
+                             std::shared_ptr<asio::ssl::context> tls) {
     const auto made =
-        std::make_shared<grpc_connection>(std::move(home), std::move(socket), peer, std::move(tls), routes);
+        std::make_shared<grpc_connection>(std::move(home), std::move(socket), peer, std::move(tls), routes, services);
     made->spawn(made->serve());
   };
 }

@@ -1,12 +1,13 @@
 #pragma once
 // gRPC as the protocol of an `http_server`: HTTP/2 with prior knowledge, or over TLS with ALPN. A connection is owned
 // by its coroutines, and lives on its shard's thread.
-#include "net/http/request_codec.hpp"
 #include "net/http/server.hpp"
+#include "net/qdrant/handlers.hpp"
+#include "net/rest/request_codec.hpp"
 
 namespace waggle::grpc {
 
 /// For `http_options::protocol`. `routes` must outlive every run of the server's contexts.
-listener_protocol protocol_for(codec_handler& routes);
+listener_protocol protocol_for(rest::codec_handler& routes, const qdrant::collection_services& services);
 
 }  // namespace waggle::grpc

@@ -2,24 +2,115 @@
 
 #include <utility>
 
+#include "net/grpc/protobuf_results.hpp"
 #include "net/grpc/request_decoder.hpp"
-#include "net/grpc/response_encoder.hpp"
 #include "net/http/target.hpp"
+#include "net/qdrant/point_reads.hpp"
+#include "net/qdrant/point_writes.hpp"
 
 namespace waggle::grpc {
+namespace {
 
-result<void> method_codec::decode(http_request& request, std::size_t json_bytes_max) const {
-  auto decoded = decode_request(called_, request.body, json_bytes_max);
-  if (!decoded) return decoded.error();
-  request.body = std::move(decoded->body);
-  request.body.reserve(request.body.size() + json_parser::padding);
-  // The segments are read from the target, as the leader reads them if the request is forwarded.
-  request.target = std::move(decoded->target);
-  std::string_view authority;
-  return read_target(request, authority);
+/// The route may find another fault of the request first, so it words the refusal.
+bool blames_request(const failure& why) {
+  const auto status = info(why.code).http_status;
+  return status == 400 || status == 403 || status == 404;
 }
 
-result<void> method_codec::encode(http_response& response) const {
+}  // namespace
+
+result<rest::json_form> method_codec::check(http_request& request, std::size_t json_bytes_max) {
+  auto checked = check_request(called_, request.body, json_bytes_max);
+  if (!checked) return checked.error();
+  // The segments are read from the target, as the leader reads them if the request is forwarded.
+  request.target = std::move(checked->target);
+  std::string_view authority;
+  if (const auto read = read_target(request, authority); !read) return read.error();
+  const auto& body = checked->body;
+  request_json_bytes_ = body.bytes;
+  // A request id is bound to the hash of the JSON, on every node.
+  const bool needed =
+      typed_ == nullptr || body.depth >= limits::json_depth_max || request.header("x-waggle-request-id");
+  return rest::json_form{body.bytes, body.values, needed};
+}
+
+void method_codec::translate(http_request& request) {
+  std::string json;
+  json.reserve(request_json_bytes_ + json_parser::padding);
+  translate_request(called_, request.body, json);
+  request.body = std::move(json);
+}
+
+rest::answer method_codec::serve(rest::handler_context& context) {
+  if (const auto* form = std::get_if<qdrant::read_form>(typed_)) return serve_read(context, *form);
+  return serve_write(context, std::get<qdrant::request_kind>(*typed_));
+}
+
+rest::answer method_codec::serve_translated(rest::handler_context& context) {
+  auto translating = context.db.take_in(context.scope, [&] {
+    translate(context.http());
+    return result<void>();
+  });
+  if (const auto done = co_await std::move(translating); !done) co_return done.error();
+  auto handling = context.called->handler(context);
+  co_return co_await std::move(handling);
+}
+
+rest::answer method_codec::serve_read(rest::handler_context& context, qdrant::read_form form) {
+  qdrant::handler_context c{context, services_};
+  const std::string_view bytes = c.http().body;
+  if (!qdrant::take_options(c, qdrant::request_kind::nested)) co_return co_await serve_translated(context);
+  const auto in = co_await qdrant::open_for_read(c, form.kind);
+  if (!in && blames_request(in.error())) co_return co_await serve_translated(context);
+  if (!in) co_return in.error();
+  if (form.kind == qdrant::read_kind::batch)
+    if (const auto room = co_await ops::reserve_steps(c, count_steps(called_, bytes)); !room) co_return room.error();
+  std::optional<qdrant::read_request> request;
+  auto decoding = c.db.take_in(c.scope, [&] {
+    request = decode_read(called_, form, bytes, {in->vectors, in->filters()});
+    return result<void>();
+  });
+  if (const auto done = co_await std::move(decoding); !done) co_return done.error();
+  if (!request) co_return co_await serve_translated(context);
+  protobuf_results results(form, c.http(), response_json_bytes_);
+  const auto timeout_s = qdrant::timeout_of(c.http(), {}).value();
+  co_return co_await qdrant::run_read(c, *in, *request, results, timeout_s);
+}
+
+rest::answer method_codec::serve_write(rest::handler_context& context, qdrant::request_kind kind) {
+  qdrant::handler_context c{context, services_};
+  const std::string_view bytes = c.http().body;
+  if (!qdrant::take_options(c, kind)) co_return co_await serve_translated(context);
+  const auto in = co_await qdrant::open_for_write(c, kind, selects_by_filter(called_, bytes));
+  if (!in && blames_request(in.error())) co_return co_await serve_translated(context);
+  if (!in) co_return in.error();
+  json_parts parts;
+  std::optional<std::vector<ops::write_request>> requests;
+  auto decoding = c.db.take_in(c.scope, [&] {
+    requests = decode_writes(called_, kind, bytes, qdrant::schema_for_writes(c, *in), parts);
+    return result<void>();
+  });
+  if (const auto done = co_await std::move(decoding); !done) co_return done.error();
+  if (!requests) co_return co_await serve_translated(context);
+  const auto timeout_s = qdrant::timeout_of(c.http(), {}).value();
+  if (kind != qdrant::request_kind::write) {
+    const auto id = co_await qdrant::write_one(c, *in, requests->front(), timeout_s);
+    if (!id) co_return id.error();
+    co_return written_response(c.http(), std::span(&*id, 1), false, response_json_bytes_);
+  }
+  std::vector<qdrant::batched_write> batch(requests->size());
+  for (std::size_t i = 0; i < batch.size(); ++i) batch[i].request = std::move((*requests)[i]);
+  requests.reset();
+  const auto ids = co_await qdrant::write_all(c, *in, batch, timeout_s);
+  if (!ids) co_return ids.error();
+  co_return written_response(c.http(), *ids, true, response_json_bytes_);
+}
+
+std::optional<std::size_t> method_codec::json_bytes_of(const http_response& response) const {
+  return response.content_type == message_content_type ? std::optional(response_json_bytes_) : std::nullopt;
+}
+
+result<void> method_codec::encode(const http_request& request, http_response& response) const {
   std::string_view text = response.body;
   if (called_.is_health_check() && response.content_type.starts_with("text/plain"))
     text = response.status == 200 ? R"("serving")" : R"("not_serving")";
@@ -27,9 +118,9 @@ result<void> method_codec::encode(http_response& response) const {
     return {};
   json_parser parser;
   const auto json = parser.parse(text);
-  if (!json)
-    return failure(ec::not_implemented, "The response holds a payload that is nested too deeply for gRPC; use REST");
-  response.body = encode_response(*called_.response, *json);
+  if (!json) return too_deep_for_grpc();
+  response.body =
+      encode_response(*called_.response, *json, vector_fields_for(request.header("user-agent").value_or("")));
   response.content_type = message_content_type;
   return {};
 }

@@ -48,4 +48,13 @@ inline std::uint64_t take_varint(std::string_view& rest) {
   return value;
 }
 
+inline constexpr std::size_t varint_bytes_max = 10;
+inline std::size_t varint_bytes(std::uint64_t value) {
+  return static_cast<std::size_t>(protozero::length_of_varint(value));
+}
+/// Returns `varint_bytes(value)`.
+inline std::size_t put_varint(char* to, std::uint64_t value) {
+  return static_cast<std::size_t>(protozero::add_varint_to_buffer(to, value));
+}
+
 }  // namespace waggle::grpc

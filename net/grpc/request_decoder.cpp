@@ -12,8 +12,6 @@
 
 #include "base/limits.hpp"
 #include "base/names.hpp"
-#include "base/packed_floats.hpp"
-#include "base/text_out.hpp"
 #include "net/grpc/parsed_message.hpp"
 #include "net/grpc/timestamp.hpp"
 #include "net/http/target.hpp"
@@ -42,24 +40,30 @@ std::string_view enum_text(const enumeration& choices, std::uint64_t number) {
   return choices.values[number].json;
 }
 
-/// Writes the JSON body. After an exception, `place` says where it stopped.
+/// Writes or measures the JSON body. After an exception, `place` says where it stopped.
 class request_decoder {
  public:
-  request_decoder(std::string& out, std::size_t bytes_max) : out_(out), json_(out), bytes_max_(bytes_max) {}
+  explicit request_decoder(std::string& out) : json_(&out) {}
+  explicit request_decoder(std::size_t bytes_max) : json_(nullptr), bytes_max_(bytes_max) {}
+
+  const json_size& size() const { return json_.size(); }
+  void decode_part(const message& type, std::string_view bytes) { write_message(type, bytes); }
 
   /// Returns the request's target.
   std::string decode(const method& called, std::string_view bytes) {
     const parsed_message request(*called.request, bytes);
     std::string target(called.route), query;
+    trail_.reserve(8);
     for (const auto& f : request.type().fields) {
+      if (f.place != placement::path && f.place != placement::query) continue;
       trail_.assign(1, f.name);
       if (f.place == placement::path) fill_in(target, f, request.value(f).bytes);
       if (f.place == placement::query && request.is_set(f)) add_parameter(query, f, request.value(f));
     }
     trail_.clear();
     if (called.verb != "GET") write_object(request);
-    check_room(0);
-    return target + query;
+    check_room();
+    return std::move(target) + query;
   }
 
   std::string place() const {
@@ -76,19 +80,19 @@ class request_decoder {
     if (name.empty() || name.size() > name_bytes_max || name.find('\0') != std::string_view::npos)
       throw invalid_message("must be 1 to 1024 bytes, without NUL");
     if (f.name == "collection_name") collection_ = name;
-    target.replace(target.find("{" + std::string(f.name)), f.name.size() + 2, percent_encode(utf8(name)));
+    target.replace(target.find(f.name, target.find('{')) - 1, f.name.size() + 2, percent_encode(utf8(name)));
   }
 
   /// Every option is a number, a boolean or an enum, whose text needs no encoding.
   static void add_parameter(std::string& query, const field& f, const wire_field& given) {
     std::string text;
-    request_decoder(text, std::numeric_limits<std::size_t>::max()).write_one(f, given);
+    request_decoder(text).write_one(f, given);
     std::erase(text, '"');
     query.append(query.empty() ? "?" : "&").append(f.member).append("=").append(text);
   }
 
-  void check_room(std::size_t more_bytes) const {
-    if (out_.size() + more_bytes > bytes_max_) throw json_too_large();
+  void check_room() const {
+    if (json_.size().bytes > bytes_max_) throw json_too_large();
   }
 
   // ---- messages
@@ -127,7 +131,7 @@ class request_decoder {
       } else if (f.place == placement::path && !trail_.empty()) {
         check_batch_item(given.value(f).bytes);
       } else if ((f.place == placement::flat || type.tagged) && given.is_set(f)) {
-        if (type.tagged) json_.member("type", f.member);
+        if (type.tagged) json_.key("type").text(f.member);
         enter(f);
         write_members(parsed_message(*f.nested, given.value(f).bytes));
         trail_.pop_back();
@@ -190,7 +194,7 @@ class request_decoder {
         throw invalid_message("has a malformed entry");
       (part.number == 1 ? key : value) = part;
     }
-    json_.key(checked_text(key.bytes));
+    json_.key(utf8(key.bytes));
     write_one(f, value);
   }
 
@@ -206,39 +210,27 @@ class request_decoder {
   }
 
   void write_one(const field& f, const wire_field& given) {
-    check_room(0);
+    check_room();
     const auto low_bits = static_cast<std::uint32_t>(given.bits);
     switch (f.type) {
-      case scalar::boolean: json_.value(given.bits != 0); break;
+      case scalar::boolean: json_.raw(given.bits != 0 ? "true" : "false"); break;
       case scalar::int32:
-      case scalar::int64: json_.value(static_cast<std::int64_t>(given.bits)); break;
+      case scalar::int64: json_.number(static_cast<std::int64_t>(given.bits)); break;
       case scalar::uint32:
         if (given.bits != low_bits) throw invalid_message("does not fit 32 bits");
         [[fallthrough]];
-      case scalar::uint64: json_.value(given.bits); break;
-      case scalar::float32: json_.value(finite(std::bit_cast<float>(low_bits))); break;
-      case scalar::float64: write_double(finite(std::bit_cast<double>(given.bits))); break;
-      case scalar::text: json_.value(checked_text(given.bytes)); break;
-      case scalar::enumeration: json_.value(enum_text(*f.choices, given.bits)); break;
-      case scalar::null: json_.null(); break;
+      case scalar::uint64: json_.number(given.bits); break;
+      case scalar::float32: json_.number(finite(std::bit_cast<float>(low_bits))); break;
+      case scalar::float64: write_double(f, std::bit_cast<double>(given.bits)); break;
+      case scalar::text: json_.text(utf8(given.bytes)); break;
+      case scalar::enumeration: json_.text(enum_text(*f.choices, given.bits)); break;
+      case scalar::null: json_.raw("null"); break;
       case scalar::message: write_message(*f.nested, given.bytes); break;
     }
   }
 
-  /// Without a fraction or an exponent it would be read as an integer.
-  void write_double(double value) {
-    const auto begin = out_.size();
-    json_.value(value);
-    if (out_.find_first_of(".e", begin) == std::string::npos) out_ += ".0";
-  }
-
-  std::string_view checked_text(std::string_view text) const {
-    constexpr std::size_t escape_bytes = 6;
-    const auto is_escaped = [](unsigned char c) { return c < ' ' || c == '"' || c == '\\'; };
-    if (out_.size() + escape_bytes * text.size() > bytes_max_)
-      check_room(text.size() + (escape_bytes - 1) * static_cast<std::size_t>(std::ranges::count_if(text, is_escaped)));
-    return utf8(text);
-  }
+  /// In a payload, NaN and the infinities become null, as REST clients send them.
+  void write_double(const field& f, double value) { json_.number(f.name == "double_value" ? value : finite(value)); }
 
   // ---- vectors
 
@@ -263,15 +255,15 @@ class request_decoder {
     for (std::size_t at = 0; at < floats.size(); at += sizeof(float)) {
       float value = 0;
       std::memcpy(&value, floats.data() + at, sizeof value);
-      check_room(0);
-      json_.value(finite(value));
+      check_room();
+      json_.number(finite(value));
     }
   }
 
   void write_dense(std::string_view floats) {
-    check_room(floats.size() / 3 * 4);
+    check_room();
     json_.begin_array();
-    if (!floats.empty()) append_packed_floats(out_, floats);
+    if (!floats.empty()) json_.packed_floats(floats);
     json_.end_array();
   }
 
@@ -319,7 +311,7 @@ class request_decoder {
     };
     const auto text = to_rfc3339({number("seconds"), number("nanos")});
     if (!text) throw invalid_message("is not a time in the years 1 to 9999");
-    json_.value(*text);
+    json_.text(*text);
   }
 
   void write_shard_keys(const parsed_message& given) {
@@ -342,9 +334,8 @@ class request_decoder {
       throw invalid_message("has `field_index_params` of another type than `field_type`");
   }
 
-  std::string& out_;
-  json_writer json_;
-  const std::size_t bytes_max_;
+  json_sink json_;
+  const std::size_t bytes_max_ = std::numeric_limits<std::size_t>::max();
   std::string_view collection_;
   std::vector<std::string_view> trail_;  ///< the names of the fields that it is inside
   std::string gathered_;
@@ -352,12 +343,11 @@ class request_decoder {
 
 }  // namespace
 
-result<rest_request> decode_request(const method& called, std::string_view bytes, std::size_t json_bytes_max) {
-  rest_request request;
-  request.body.reserve(std::min(bytes.size() / 2 * 3 + 256, json_bytes_max));
-  request_decoder decoder(request.body, json_bytes_max);
+result<checked_request> check_request(const method& called, std::string_view bytes, std::size_t json_bytes_max) {
+  request_decoder decoder(json_bytes_max);
   try {
-    request.target = decoder.decode(called, bytes);
+    auto target = decoder.decode(called, bytes);
+    return checked_request{std::move(target), decoder.size()};
   } catch (const invalid_message& fault) {
     return failure::validation(decoder.place(), fault.what());
   } catch (const malformed_protobuf&) {
@@ -365,7 +355,16 @@ result<rest_request> decode_request(const method& called, std::string_view bytes
   } catch (const json_too_large&) {
     return failure(ec::payload_too_large, "The message is too large once it is decoded; send smaller batches");
   }
-  return request;
+}
+
+void translate_request(const method& called, std::string_view bytes, std::string& out) {
+  request_decoder(out).decode(called, bytes);
+}
+
+std::string translate_part(const message& type, std::string_view bytes) {
+  std::string json;
+  request_decoder(json).decode_part(type, bytes);
+  return json;
 }
 
 }  // namespace waggle::grpc

@@ -1,6 +1,7 @@
 #include "net/grpc/response_encoder.hpp"
 
 #include <algorithm>
+#include <charconv>
 #include <cmath>
 #include <cstdint>
 #include <limits>
@@ -90,10 +91,11 @@ void write_text(wire_writer& to, std::uint32_t number, std::string_view text) {
 
 class response_encoder {
  public:
-  explicit response_encoder(const std::string& out) : out_(out) {}
+  response_encoder(const std::string& out, vector_fields fields) : out_(out), fields_(fields) {}
 
   void write_message(wire_writer& to, const message& type, const json_value& json) {
     if (type.custom != custom_form::none && json.is_string()) return write_custom(to, type.custom, json.as_string());
+    if (fields_ == vector_fields::also_deprecated && type.name == "VectorOutput") write_flat_vector(to, type, json);
     for (const auto& f : type.fields) {
       if (type.tagged) {
         if (json["type"].is_string() && json["type"].as_string() == f.member) return write_one(to, f, json);
@@ -107,6 +109,19 @@ class response_encoder {
   }
 
  private:
+  void write_flat_vector(wire_writer& to, const message& type, const json_value& json) {
+    const auto &data = type.fields[0], &indices = type.fields[1], &rows = type.fields[2];
+    if (json.is_object()) {
+      write_field(to, data, json["values"]);
+      write_field(to, indices, json["indices"]);
+    } else if (fits_field(data, json)) {
+      write_field(to, data, json);
+    } else {
+      for (const auto row : json.as_array()) write_field(to, data, json_value(row));
+      to.add_uint64(rows.number, json.size());
+    }
+  }
+
   /// The messages for which JSON has a string.
   static void write_custom(wire_writer& to, custom_form form, std::string_view text) {
     if (form == custom_form::stopwords) {
@@ -170,14 +185,29 @@ class response_encoder {
   }
 
   const std::string& out_;
+  vector_fields fields_;
 };
 
 }  // namespace
 
-std::string encode_response(const message& type, const json_value& json) {
+vector_fields vector_fields_for(std::string_view user_agent) {
+  constexpr std::string_view before_minor = "-client/1.";
+  constexpr unsigned current_since = 16;
+  // Clients before 1.13 leave the header to their gRPC library.
+  unsigned minor = user_agent.starts_with("grpc-") ? 0 : current_since;
+  if (const auto at = user_agent.find(before_minor); at != std::string_view::npos)
+    std::from_chars(user_agent.begin() + at + before_minor.size(), user_agent.end(), minor);
+  return minor < current_since ? vector_fields::also_deprecated : vector_fields::current;
+}
+
+failure too_deep_for_grpc() {
+  return failure(ec::not_implemented, "The response holds a payload that is nested too deeply for gRPC; use REST");
+}
+
+std::string encode_response(const message& type, const json_value& json, vector_fields fields) {
   std::string out;
   wire_writer writer(out);
-  response_encoder(out).write_message(writer, type, json);
+  response_encoder(out, fields).write_message(writer, type, json);
   return out;
 }
 

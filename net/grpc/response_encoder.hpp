@@ -7,8 +7,17 @@
 
 namespace waggle::grpc {
 
+/// Of a response whose body is a message. Any other response is an error.
+inline constexpr std::string_view message_content_type = "application/grpc";
+
+/// Qdrant's clients before 1.16 read a vector only from the deprecated fields of VectorOutput.
+enum class vector_fields : std::uint8_t { current, also_deprecated };
+vector_fields vector_fields_for(std::string_view user_agent);
+
+failure too_deep_for_grpc();
+
 /// Leaves out a member for which the message has no field, or none of its type: a collection keeps the tuning options
 /// that a REST client gave it as they were written.
-std::string encode_response(const message& type, const json_value& json);
+std::string encode_response(const message& type, const json_value& json, vector_fields fields = vector_fields::current);
 
 }  // namespace waggle::grpc

@@ -2,12 +2,11 @@
 
 #include <algorithm>
 #include <cmath>
-#include <iterator>
 #include <limits>
 
 #include "actors/operations/known_members.hpp"
 #include "net/qdrant/documents.hpp"
-#include "net/qdrant/members.hpp"
+#include "net/qdrant/read_request.hpp"
 
 namespace waggle::qdrant {
 namespace {
@@ -51,25 +50,12 @@ result<void> example_reader::mmr(const json_value& json) {
 
 result<void> example_reader::recommend(const json_value& json) {
   rest::decoder d(json);
-  const auto strategy = d.optional_text({"strategy"}).value_or("average_vector");
+  const auto strategy = d.optional_text({"strategy"});
   if (d.failed()) return d.fault();
-  if (strategy == "average_vector")
-    step_.what = step_kind::average;
-  else if (strategy == "best_score")
-    step_.what = step_kind::best_score;
-  else if (strategy == "sum_scores")
-    step_.what = step_kind::weighted_sum;
-  else
-    return failure::validation("strategy", "must be average_vector, best_score or sum_scores");
+  if (auto chosen = choose_strategy(strategy, step_); !chosen) return chosen;
   if (auto added = add_all(json["positive"], "positive", step_.positive); !added) return added;
   if (auto added = add_all(json["negative"], "negative", step_.negative); !added) return added;
-  if (step_.positive.empty() && (step_.what == step_kind::average || step_.negative.empty()))
-    return unprocessable("positive", "must not be empty");
-  if (step_.what != step_kind::weighted_sum) return {};
-  step_.weights.assign(step_.positive.size(), 1);
-  std::ranges::move(std::exchange(step_.negative, {}), std::back_inserter(step_.positive));
-  step_.weights.resize(step_.positive.size(), -1);
-  return {};
+  return finish_recommendation(step_);
 }
 
 result<void> example_reader::context(const json_value& pairs) {

@@ -18,7 +18,7 @@ struct node_facts {
 };
 using service_context = rest::context_with<node_facts>;
 
-void add_routes(rest::route_table& table, const rest::node_state& node);
+void add_routes(rest::route_table& table, const rest::node_state& node, const collection_services& services);
 /// A failure as these clients read it.
 http_response refusal(const failure& why, const http_request& request);
 
@@ -49,7 +49,7 @@ answer change_aliases(handler_context& c);
 answer list_aliases(handler_context& c);
 answer collection_aliases(handler_context& c);
 
-// reads.cpp
+// read_routes.cpp
 answer retrieve(handler_context& c);
 answer retrieve_listed(handler_context& c);
 answer show_point(handler_context& c);
@@ -57,7 +57,6 @@ answer scroll(handler_context& c);
 answer count(handler_context& c);
 answer facet(handler_context& c);
 
-// search.cpp
 answer search(handler_context& c);
 answer search_batch(handler_context& c);
 answer query(handler_context& c);

@@ -3,6 +3,7 @@ qdrant_requests_lib = static_library('waggle_qdrant_requests',
   custom_target(kwargs: core_unit, output: 'qdrant_requests.unity.cpp', input: [
     'collection_rates.cpp', 'documents.cpp', 'example_queries.cpp', 'form_data.cpp', 'index_needs.cpp', 'index_params.cpp',
     'members.cpp', 'points.cpp', 'query.cpp', 'request_cost.cpp', 'strict_mode.cpp']),
+  custom_target(kwargs: core_unit, output: 'read_decoder.unity.cpp', input: ['read_decoder.cpp', 'read_request.cpp']),
   custom_target(kwargs: core_unit, output: 'write_decoder.unity.cpp', input: ['write_decoder.cpp']),
   custom_target(kwargs: core_unit, output: 'strict.unity.cpp', input: [
     'strict_checks.cpp', 'strict_filters.cpp', 'strict_request.cpp']),
@@ -12,7 +13,9 @@ qdrant_lib = static_library('waggle_qdrant',
   custom_target(kwargs: async_unit, output: 'qdrant.unity.cpp', input: [
     'aliases.cpp', 'collection_config.cpp', 'collections.cpp', 'envelope.cpp', 'matrix.cpp', 'payload_indexes.cpp',
     'strict_admission.cpp',
-    'reads.cpp', 'routes.cpp', 'search.cpp', 'service.cpp', 'snapshots.cpp', 'vector_params.cpp']),
+    'routes.cpp', 'service.cpp', 'snapshots.cpp', 'vector_params.cpp']),
+  custom_target(kwargs: async_unit, output: 'point_reads.unity.cpp', input: [
+    'json_results.cpp', 'point_reads.cpp', 'read_routes.cpp']),
   custom_target(kwargs: async_unit, output: 'point_writes.unity.cpp', input: ['point_writes.cpp', 'write_routes.cpp']),
   custom_target(kwargs: async_unit, output: 'snapshot_transfer.unity.cpp', input: [
     'shards.cpp', 'snapshot_checksums.cpp', 'snapshot_transfer.cpp']),

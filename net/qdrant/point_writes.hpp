@@ -4,12 +4,17 @@
 
 #include "actors/operations/write_request.hpp"
 #include "net/qdrant/envelope.hpp"
+#include "net/qdrant/write_decoder.hpp"
 
 namespace waggle::qdrant {
 
 /// Opens the collection of the path, which a write is decoded against. Deleting by a filter needs a function besides
 /// the route's, and that is checked first.
 reply<open_collection> open_for_write(handler_context& c, request_kind kind, bool by_filter);
+
+inline write_schema schema_for_writes(const handler_context& c, const open_collection& in) {
+  return {in.vectors, in.filters(), c.config.limits.batch_items_max, c.config.limits.payload_bytes_max};
+}
 
 /// Checks strict mode, takes the cost from the rate limit, and writes. Returns the operation id. `timeout_s`: what the
 /// client asked for, or 0.

@@ -5,7 +5,7 @@
 
 #include "base/limits.hpp"
 #include "net/qdrant/documents.hpp"
-#include "net/qdrant/members.hpp"
+#include "net/qdrant/read_request.hpp"
 #include "storage/json/point_request.hpp"
 #include "storage/payload/payload.hpp"
 
@@ -44,20 +44,6 @@ failure in_qdrant_words(failure why, std::size_t number) {
 failure at_point(failure why, std::size_t number, std::size_t points) {
   if (why.message.starts_with(unprocessable_words)) return why;
   return rest::about_point(std::move(why), number, points);
-}
-
-result<void> add_vector(named_vector v, std::string_view field, const vector_catalog& vectors, point& into) {
-  const auto target = vectors.require(v.name, field);
-  if (!target) return target.error();
-  if ((*target)->space.layout.kind == vector_kind::multi && v.values.empty()) return unprocessable(field, "multivector must not be empty");
-  if (auto fits = rest::fit_vector((*target)->space, v, field); !fits) return fits;
-  if (!(*target)->is_default) {
-    put_by_name(into.named, std::move(v));
-    return {};
-  }
-  into.stored_as = v.layout.stored_as;
-  into.vector = std::move(v.values);
-  return {};
 }
 
 /// An object by name, in which some vectors are documents.
@@ -143,6 +129,20 @@ result<std::vector<point>> read_batch(const json_value& batch, const vector_cata
 
 }  // namespace
 
+result<void> add_vector(named_vector v, std::string_view field, const vector_catalog& vectors, point& into) {
+  const auto target = vectors.require(v.name, field);
+  if (!target) return target.error();
+  if ((*target)->space.layout.kind == vector_kind::multi && v.values.empty()) return unprocessable(field, "multivector must not be empty");
+  if (auto fits = rest::fit_vector((*target)->space, v, field); !fits) return fits;
+  if (!(*target)->is_default) {
+    put_by_name(into.named, std::move(v));
+    return {};
+  }
+  into.stored_as = v.layout.stored_as;
+  into.vector = std::move(v.values);
+  return {};
+}
+
 payload_selection read_payload_selection(rest::decoder& fields, bool otherwise) {
   payload_selection s;
   const auto asked = fields.member({"with_payload"});
@@ -181,10 +181,9 @@ selection read_selection(rest::decoder& fields, const vector_catalog& vectors, b
       const json_value asked(element);
       if (!asked.is_string())
         fields.refuse("with_vector", "must be true, false or a list of names");
-      else if (const auto known = vectors.require(asked.as_string(), "with_vector"); !known)
+      else if (const auto known = select_vector(s, asked.as_string(), vectors); !known)
         fields.refuse(known.error());
       if (fields.failed()) break;
-      if (std::ranges::count(*s.vector_names, asked.as_string()) == 0) s.vector_names->emplace_back(asked.as_string());
     }
   } else if (vector.present()) {
     fields.refuse("with_vector", "must be true, false or a list of names");
@@ -249,13 +248,19 @@ void write_parts(json_writer& w, const row_fields& row, const vector_catalog& ve
     w.member_raw("payload", row.payload);
   else if (show.payload.any())
     w.member_raw("payload", select_payload(row.payload, show.payload));
-  if (!show.vector) return;
+  if (show.vector) write_vectors(w.key("vector"), shown_vectors(row, vectors, show));
+}
+
+std::vector<vector_view> shown_vectors(const row_fields& row, const vector_catalog& vectors, const selection& show) {
   std::vector<vector_view> shown;
   for (const auto& target : vectors.all())
     if (!show.vector_names || std::ranges::count(*show.vector_names, target.space.name) != 0)
       if (const auto stored = target.of(row)) shown.push_back(*stored);
-  const auto write = [&w](const vector_view& v) { rest::write_vector_value(w, v, v.layout.measure == metric::cosine && v.layout.stored_as != datatype::uint8); };
-  w.key("vector");
+  return shown;
+}
+
+void write_vectors(json_writer& w, std::span<const vector_view> shown) {
+  const auto write = [&w](const vector_view& v) { rest::write_vector_value(w, v, is_shown_normalized(v)); };
   if (shown.size() == 1 && shown.front().name.empty()) return write(shown.front());
   w.begin_object();
   for (const auto& v : shown) {

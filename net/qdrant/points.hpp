@@ -31,6 +31,12 @@ result<void> read_point_vectors(const json_value& json, std::size_t number, cons
 result<std::vector<point>> read_points(json_value root, const vector_catalog& vectors, std::size_t payload_bytes_max,
                                        std::vector<point_document>* documents = nullptr);
 
+/// Fits it to the vector of its name.
+result<void> add_vector(named_vector v, std::string_view field, const vector_catalog& vectors, point& into);
+
+std::vector<vector_view> shown_vectors(const row_fields& row, const vector_catalog& vectors, const selection& show);
+inline bool is_shown_normalized(const vector_view& v) { return v.layout.measure == metric::cosine && v.layout.stored_as != datatype::uint8; }
+void write_vectors(json_writer& w, std::span<const vector_view> shown);
 void write_id(json_writer& w, std::string_view id, bool integer);
 /// Writes `payload` and `vector`, as far as they are asked for, into the open object.
 void write_parts(json_writer& w, const row_fields& row, const vector_catalog& vectors, const selection& show);

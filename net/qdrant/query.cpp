@@ -3,6 +3,7 @@
 #include "actors/operations/known_members.hpp"
 #include "base/limits.hpp"
 #include "net/qdrant/example_queries.hpp"
+#include "net/qdrant/read_request.hpp"
 
 namespace waggle::qdrant {
 namespace {
@@ -19,15 +20,6 @@ result<void> check_single_query(const json_value& query) {
     if (!first.empty()) return failure::validation("query", "has both " + std::string(first) + " and " + name + "; move one into a prefetch");
     first = name;
   }
-  return {};
-}
-
-/// Refuses what the step's query has no use for.
-result<void> check_step(const query_step& step) {
-  if (step.what == kind::by_id && !step.prefetch.empty())
-    return failure::validation("prefetch", R"(needs a query that merges its results, such as {"fusion": "rrf"})");
-  if (step.threshold && (step.what == kind::by_id || step.what == kind::order || step.what == kind::sample))
-    return failure::validation("score_threshold", "needs a query that computes scores; remove it");
   return {};
 }
 
@@ -54,41 +46,18 @@ class reader {
     request.offset = d.integer({"offset"}, 0, 0, points_max);
     request.show = read_selection(d, vectors_, false);
     if (d.failed()) return d.fault();
-    auto root = read_step(body, form, "", filter());
-    if (root && !root->prefetch.empty()) root = without_examples(std::move(*root), body, form);
-    if (!root) return root.error();
-    request.root = std::move(*root);
-    // A random sample has no pages: an offset would only shorten it.
-    if (request.root.what == kind::sample && request.root.prefetch.empty()) request.offset = 0;
+    if (auto read = read_step(body, form, request.root); !read) return read.error();
+    if (auto finished = finish_query(request, collection_); !finished) return finished.error();
     return request;
   }
 
- private:
-  /// As in Qdrant, a point that any step names is found by none. The steps are read again under a filter that says so.
-  result<query_step> without_examples(query_step root, const json_value& body, query_form form) {
-    std::vector<std::string_view> ids;
-    each_step(root, [&](const query_step& step) {
-      for (const auto* side : {&step.positive, &step.negative})
-        for (const auto& e : *side)
-          if (e.id && !step.lookup_from) ids.push_back(e.id->str());
-    });
-    if (ids.empty()) return root;
-    std::string text, outer;
-    json_writer w(text);
-    w.begin_object().key("must_not").begin_array().begin_object().key("has_id").begin_array();
-    for (const auto id : ids) w.value(id);
-    w.end_array().end_object().end_array().end_object();
-    json_parser parser;
-    const auto json = parser.parse(text);
-    if (!json) return json.error();
-    steps_ = filter_bytes_ = 0;
-    filter others;
-    if (auto read = read_filter(*json, outer, others, others); !read) return read.error();
-    return read_step(body, form, outer, others);
+  result<void> read_object(const json_value& query, query_step& step) {
+    if (auto checked = check_members(query, request_kind::nested); !checked) return checked;
+    return read_named_query(query, step);
   }
 
-  /// `outer`: the filters around it, as JSON conditions; `inherited`: the same, read.
-  result<query_step> read_step(const json_value& json, query_form form, std::string outer, const filter& inherited) {
+ private:
+  result<void> read_step(const json_value& json, query_form form, query_step& step) {
     if (++steps_ > query_steps_max) return failure::validation("prefetch", "holds too many queries");
     const auto query = json["query"];
     for (const auto& part : {json["params"], json["lookup_from"], query})
@@ -96,7 +65,6 @@ class reader {
     if (auto checked = check_members(query["recommend"], request_kind::examples); !checked) return checked.error();
     if (auto known = only_members(query["discover"], "query.discover", {"target", "context"}); !known) return known.error();
     rest::decoder d(json);
-    query_step step;
     step.limit = read_limit(d);
     if (std::uint64_t n = 0; json["limit"].get_uint64(n)) step.asked.limit = n;
     if (std::uint64_t n = 0; json["params"]["hnsw_ef"].get_uint64(n)) step.asked.ef = n;
@@ -117,12 +85,14 @@ class reader {
     }
     if (d.failed()) return d.fault();
     if (auto corpus = read_idf(json["params"]["idf"], step); !corpus) return corpus.error();
-    step.accept = inherited;
-    if (auto accepted = read_filter(json["filter"], outer, step.accept, step.asked.own); !accepted) return accepted.error();
-    if (auto found = read_prefetch(json["prefetch"], outer, step); !found) return found.error();
+    if (const auto given = json["filter"]; !given.missing()) {
+      auto own = filter::parse(given, collection_);
+      if (!own) return own.error();
+      step.asked.own = std::move(*own);
+    }
+    if (auto found = read_prefetch(json["prefetch"], step); !found) return found.error();
     if (auto asked = read_question(json, form, step); !asked) return asked.error();
-    if (auto checked = check_step(step); !checked) return checked.error();
-    return step;
+    return check_step(step);
   }
 
   /// "global", or {corpus: filter}.
@@ -136,42 +106,17 @@ class reader {
     return {};
   }
 
-  /// What a step asks for, it asks of those inside it, too.
-  result<void> read_filter(const json_value& json, std::string& outer, filter& accept, filter& own) {
+  result<void> read_prefetch(const json_value& json, query_step& step) {
     if (json.missing()) return {};
-    const bool outermost = outer.empty();
-    if (!outermost) outer += ',';
-    json.append_text(outer);
-    // Each step with a filter of its own reads all of those around it again.
-    if (filter_bytes_ += outer.size(); filter_bytes_ > filter_bytes_max) return failure::validation("filter", "is repeated by too many queries");
-    // Faults name their place in the filter as it was sent.
-    auto alone = filter::parse(json, collection_);
-    if (!alone) return alone.error();
-    accept = own = std::move(*alone);
-    if (outermost) return {};
-    json_parser parser;
-    const auto root = parser.parse("{\"must\":[" + outer + "]}");
-    if (!root) return root.error();
-    auto both = filter::parse(*root, collection_);
-    if (!both) return both.error();
-    accept = std::move(*both);
-    return {};
-  }
-
-  result<void> read_prefetch(const json_value& json, const std::string& outer, query_step& step) {
-    if (json.missing()) return {};
-    if (json.is_object()) return add_prefetch(json, outer, step);
+    if (json.is_object()) return add_prefetch(json, step);
     if (!json.is_array()) return failure::validation("prefetch", "must be an object or an array of them");
     for (const auto element : json.as_array())
-      if (auto added = add_prefetch(json_value(element), outer, step); !added) return added;
+      if (auto added = add_prefetch(json_value(element), step); !added) return added;
     return {};
   }
-  result<void> add_prefetch(const json_value& json, const std::string& outer, query_step& step) {
+  result<void> add_prefetch(const json_value& json, query_step& step) {
     if (auto checked = check_members(json, request_kind::prefetch); !checked) return checked;
-    auto inner = read_step(json, query_form::query, outer, step.accept);
-    if (!inner) return inner.error();
-    step.prefetch.push_back(std::move(*inner));
-    return {};
+    return read_step(json, query_form::query, step.prefetch.emplace_back());
   }
 
   result<void> read_question(const json_value& json, query_form form, query_step& step) {
@@ -234,11 +179,10 @@ class reader {
   }
 
   static result<void> read_fusion(const json_value& query, query_step& step) {
-    if (step.prefetch.empty()) return failure::validation("prefetch", "is required: a fusion merges the results of prefetches");
+    if (auto fused = choose_fusion("rrf", step); !fused) return fused;
     for (const std::string name : {"k", "weights"})
       if (!query[name].missing()) return failure::validation("query." + name, R"(would be ignored; send it as {"rrf": {")" + name + R"(": …}})");
     if (const auto dbsf = query["dbsf"]; !dbsf.missing()) return read_dbsf(dbsf, step);
-    step.what = kind::rrf;
     if (const auto rrf = query["rrf"]; rrf.present()) {
       rest::decoder d(rrf);
       if (const auto weights = d.optional_floats({"weights"})) {
@@ -249,17 +193,12 @@ class reader {
       step.rrf_k = static_cast<double>(d.integer({"k"}, 2, 1, 1'000'000));
       return d.failed() ? result<void>(d.fault()) : result<void>();
     }
-    const auto name = query["fusion"].is_string() ? query["fusion"].as_string() : "";
-    if (name == "dbsf") step.what = kind::dbsf;
-    if (name != "rrf" && name != "dbsf") return failure::validation("query.fusion", "must be rrf or dbsf");
-    return {};
+    return choose_fusion(query["fusion"].is_string() ? query["fusion"].as_string() : "", step);
   }
 
-  static constexpr std::size_t filter_bytes_max = 16u << 20;
   const filter_context& collection_;
   const vector_catalog& vectors_;
   std::size_t steps_ = 0;
-  std::size_t filter_bytes_ = 0;
 };
 
 }  // namespace
@@ -271,6 +210,10 @@ request_kind kind_of(query_form form) {
 
 result<query_request> read_query(const json_value& body, query_form form, const filter_context& collection, const vector_catalog& vectors) {
   return reader(collection, vectors).read(body, form);
+}
+
+result<void> read_query_object(const json_value& query, const filter_context& collection, const vector_catalog& vectors, query_step& step) {
+  return reader(collection, vectors).read_object(query, step);
 }
 
 }  // namespace waggle::qdrant

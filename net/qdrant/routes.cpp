@@ -119,9 +119,9 @@ constinit const route_group<snapshot_file_context> snapshot_file_routes = {
 // clang-format on
 // NOLINTEND(bugprone-throwing-static-initialization)
 
-void add_routes(rest::route_table& table, const rest::node_state& node) {
+void add_routes(rest::route_table& table, const rest::node_state& node, const collection_services& services) {
   table.add(service_routes, {node});
-  table.add(collection_routes, {std::make_shared<collection_rates>()});
+  table.add(collection_routes, services);
   table.set_error_writer("qdrant", refusal);
 }
 

@@ -81,21 +81,11 @@ result<void> read_deleted_vectors(const json_value& body, const write_schema& sc
   const auto list = fields.array({"vector", "vectors"});
   if (fields.failed()) return fields.fault();
   if (list.size() == 0) return unprocessable("vector", "must specify vector names to delete");
-  // The operation of every point repeats them.
-  constexpr std::size_t names_bytes_max = 4096, bytes_around_name = 32;
   std::size_t bytes = 0;
   auto& change = request.change.emplace<vector_deletion>();
   for (const auto element : list.as_array()) {
     if (!element.is_string()) return failure::validation("vector", "must be a list of names");
-    const auto name = json_value(element).as_string();
-    const auto known = schema.vectors.require(name, "vector");
-    if (!known) return known.error();
-    const bool is_default = (*known)->is_default;
-    if (is_default ? std::exchange(change.of_default, true) : std::ranges::count(change.names, name) != 0) continue;
-    if (!is_default) change.names.emplace_back(name);
-    bytes += name.size() + bytes_around_name;
-    if (bytes > names_bytes_max)
-      return failure::validation("vector", "has too many names; delete them in several requests");
+    if (auto added = add_deleted_vector(json_value(element).as_string(), schema, change, bytes); !added) return added;
   }
   return {};
 }
@@ -194,6 +184,25 @@ result<const write_operation*> find_operation(const json_value& json) {
 
 const write_operation& operation_of(const write_request& request) {
   return *std::ranges::find(write_operations, kind_of_write(request), &write_operation::kind);
+}
+
+const write_operation* operation_named(std::string_view name) {
+  const auto* found = std::ranges::find(write_operations, name, &write_operation::name);
+  return found == write_operations.end() ? nullptr : found;
+}
+
+result<void> add_deleted_vector(std::string_view name, const write_schema& schema, vector_deletion& change,
+                                std::size_t& bytes) {
+  // The operation of every point repeats them.
+  constexpr std::size_t names_bytes_max = 4096, bytes_around_name = 32;
+  const auto known = schema.vectors.require(name, "vector");
+  if (!known) return known.error();
+  const bool is_default = (*known)->is_default;
+  if (is_default ? std::exchange(change.of_default, true) : std::ranges::count(change.names, name) != 0) return {};
+  if (!is_default) change.names.emplace_back(name);
+  bytes += name.size() + bytes_around_name;
+  if (bytes <= names_bytes_max) return {};
+  return failure::validation("vector", "has too many names; delete them in several requests");
 }
 
 bool selects_by_filter(request_kind kind, const json_value& body) {

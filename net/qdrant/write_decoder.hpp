@@ -13,6 +13,8 @@ struct write_operation {
   std::string_view name, method, path;
 };
 const write_operation& operation_of(const ops::write_request& request);
+/// Null if there is none.
+const write_operation* operation_named(std::string_view name);
 
 /// The collection and the node that a write is decoded for.
 struct write_schema {
@@ -20,6 +22,10 @@ struct write_schema {
   const filter_context& filters;
   std::size_t items_max = 0, payload_bytes_max = 0;
 };
+
+/// `bytes`: what the names so far count for their limit.
+result<void> add_deleted_vector(std::string_view name, const write_schema& schema, ops::vector_deletion& change,
+                                std::size_t& bytes);
 
 bool selects_by_filter(request_kind kind, const json_value& body);
 /// The part that needs no collection: the change of a payload. The request refers to `body`.

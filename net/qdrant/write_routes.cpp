@@ -5,10 +5,6 @@
 namespace waggle::qdrant {
 namespace {
 
-write_schema schema_for_writes(const handler_context& c, const open_collection& in) {
-  return {in.vectors, in.filters(), c.config.limits.batch_items_max, c.config.limits.payload_bytes_max};
-}
-
 answer write_route(handler_context& c, request_kind kind) {
   const auto body = co_await rest::read_body(c);
   if (!body) co_return body.error();

@@ -12,61 +12,64 @@ namespace {
 
 constexpr std::size_t small_message_bytes = std::size_t{16} * 1024;
 
-template <class Translate>
-boost::asio::awaitable<result<void>> as_coroutine(Translate& translate) {
-  co_return translate();
-}
-
-/// Like a handler, it leaves the session if its tenant has lately kept the worker busy with such steps.
-template <class Translate>
-boost::asio::awaitable<result<void>> translate_small(runtime& rt, tenant_id tenant, std::string_view step,
-                                                     Translate& translate) {
-  const handler_ticket ticket(rt, tenant, step, 0);
-  auto scheduled = ticket.run(as_coroutine(translate));
-  co_return co_await std::move(scheduled);
-}
+boost::asio::awaitable<result<void>> as_coroutine(const std::function<result<void>()>& step) { co_return step(); }
 
 }  // namespace
 
-boost::asio::awaitable<result<void>> encoded_request::decode(http_request& request, sender from, tenant_id tenant,
-                                                             const route_table& table, route_match& match) {
+/// Like a handler, a small step leaves the session if its tenant has lately kept the worker busy with such steps.
+boost::asio::awaitable<result<void>> encoded_request::run_step(std::string_view name, std::size_t bytes, long_kind kind,
+                                                               std::function<result<void>()> step) {
+  if (bytes > small_message_bytes) {
+    auto running = run_long_job(rt_, tenant_, std::move(step), kind);
+    co_return co_await std::move(running);
+  }
+  const handler_ticket ticket(rt_, tenant_, name, 0);
+  if (!ticket.is_queued()) co_return step();
+  auto scheduled = ticket.run(as_coroutine(step));
+  co_return co_await std::move(scheduled);
+}
+
+result<void> encoded_request::check() {
+  constexpr std::size_t expansion_max = 16;
+  const auto bytes_max = std::min(expansion_max * request_.body.size() + request_memory::free_bytes, json_bytes_max_);
+  const auto checked = codec_.check(request_, bytes_max);
+  if (!checked) return checked.error();
+  json_ = *checked;
+  return {};
+}
+
+boost::asio::awaitable<result<void>> encoded_request::decode(sender from, tenant_id tenant, const route_table& table,
+                                                             route_match& match) {
   if (std::exchange(decoded_, true)) co_return result<void>();
-  result<void> done;
-  if (request.unread != nullptr) done = co_await request.unread->read(from);
-  if (!done) co_return done;
-  const bool small = request.body.size() <= small_message_bytes;
-  auto translate = [this, &request] { return codec_.decode(request, request_memory::free_bytes); };
-  if (small) done = co_await translate_small(rt_, tenant, "decode", translate);
-  if (!small || (!done && done.error().code == ec::payload_too_large)) done = co_await decode_large(request, tenant);
-  if (!done) co_return done;
-  auto named = table.match(request.method, request.segments);
+  tenant_ = tenant;
+  if (request_.unread != nullptr)
+    if (const auto came = co_await request_.unread->read(from); !came) co_return came;
+  auto checking = run_step("decode", request_.body.size(), long_kind::intake, [this] { return check(); });
+  if (const auto checked = co_await std::move(checking); !checked) co_return checked;
+  auto named = table.match(request_.method, request_.segments);
   // The caller was admitted to this route, and no name may lead to another.
   if (named.found != match.found) co_return failure::validation("request", "has a reserved word as a name");
   match = std::move(named);
-  co_return done;
+  // Whether the JSON is needed may turn out only in the handler, which must not wait for room then.
+  if (const auto both = request_.body.size() + json_.bytes; both > request_memory::free_bytes)
+    if (const auto room = co_await request_.memory->reserve_body(both, both); !room) co_return room;
+  if (json_.needed) co_return co_await read(from);
+  co_return result<void>();
 }
 
-/// The JSON needs a reservation before its size is known. The first guess is enough for vectors and texts.
-boost::asio::awaitable<result<void>> encoded_request::decode_large(http_request& request, tenant_id tenant) const {
-  const auto message_bytes = request.body.size();
-  result<void> done;
-  for (const std::size_t expansion : {2, 16}) {
-    const auto bytes_max = std::min(expansion * message_bytes + request_memory::free_bytes, json_bytes_max_);
-    done = co_await request.memory->reserve_body(message_bytes + bytes_max, message_bytes + bytes_max);
-    if (!done) break;
-    auto translate = [this, &request, bytes_max] { return codec_.decode(request, bytes_max); };
-    auto running = run_long_job(rt_, tenant, translate, long_kind::intake);
-    done = co_await std::move(running);
-    if (done || done.error().code != ec::payload_too_large || bytes_max == json_bytes_max_) break;
-  }
-  co_return done;
+boost::asio::awaitable<result<void>> encoded_request::read(sender /*from*/) {
+  request_.unread = nullptr;
+  return run_step("decode", request_.body.size(), long_kind::intake, [this] {
+    codec_.translate(request_);
+    translated_ = true;
+    return result<void>();
+  });
 }
 
-boost::asio::awaitable<result<void>> encoded_request::encode(http_response& response, tenant_id tenant) const {
-  auto translate = [this, &response] { return codec_.encode(response); };
-  if (response.body.size() <= small_message_bytes) co_return co_await translate_small(rt_, tenant, "encode", translate);
-  auto running = run_long_job(rt_, tenant, translate, long_kind::handler);
-  co_return co_await std::move(running);
+boost::asio::awaitable<result<void>> encoded_request::encode(http_response& response, tenant_id tenant) {
+  tenant_ = tenant;
+  return run_step("encode", response.body.size(), long_kind::handler,
+                  [this, &response] { return codec_.encode(request_, response); });
 }
 
 }  // namespace waggle::rest

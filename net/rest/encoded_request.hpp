@@ -1,33 +1,49 @@
 #pragma once
-// The steps that the pipeline adds for a request in another encoding (ADR 0075). A small message is translated where a
+// The steps that the pipeline adds for a request in another encoding (ADR 0075, 0110). A small message is read where a
 // handler would run, and a large one by a long job of its tenant. Lives in the request's coroutine.
 #include <boost/asio/awaitable.hpp>
 #include <cstddef>
+#include <functional>
 
 #include "actors/runtime/runtime.hpp"
-#include "net/http/request_codec.hpp"
+#include "net/rest/request_codec.hpp"
 #include "net/rest/routes.hpp"
 
 namespace waggle::rest {
 
-class encoded_request {
+class encoded_request final : private http_body_source {
  public:
   /// `json_bytes_max`: the largest body that a route takes.
-  encoded_request(const request_codec& codec, runtime& rt, std::size_t json_bytes_max)
-      : codec_(codec), rt_(rt), json_bytes_max_(json_bytes_max) {}
+  encoded_request(http_request& request, request_codec& codec, runtime& rt, std::size_t json_bytes_max)
+      : request_(request), codec_(codec), rt_(rt), json_bytes_max_(json_bytes_max) {}
 
-  /// Reads and decodes the message, once, and gives `match` the names in its path.
-  boost::asio::awaitable<result<void>> decode(http_request& request, sender from, tenant_id tenant,
-                                              const route_table& table, route_match& match);
-  boost::asio::awaitable<result<void>> encode(http_response& response, tenant_id tenant) const;
+  /// Reads and checks the message, once, and gives `match` the names in its path.
+  boost::asio::awaitable<result<void>> decode(sender from, tenant_id tenant, const route_table& table,
+                                              route_match& match);
+  /// For `http_request::unread`, while the request may be forwarded: reading translates the message.
+  http_body_source* json_source() { return translated_ ? nullptr : this; }
+  const json_form& json() const { return json_; }
+
+  /// The codec, if it serves the request in place of the route's handler.
+  request_codec* server() const { return translated_ ? nullptr : &codec_; }
+  std::optional<std::size_t> json_bytes_of(const http_response& response) const {
+    return codec_.json_bytes_of(response);
+  }
+  boost::asio::awaitable<result<void>> encode(http_response& response, tenant_id tenant);
 
  private:
-  boost::asio::awaitable<result<void>> decode_large(http_request& request, tenant_id tenant) const;
+  boost::asio::awaitable<result<void>> read(sender from) override;
+  boost::asio::awaitable<result<void>> run_step(std::string_view name, std::size_t bytes, long_kind kind,
+                                                std::function<result<void>()> step);
+  result<void> check();
 
-  const request_codec& codec_;
+  http_request& request_;
+  request_codec& codec_;
   runtime& rt_;
   const std::size_t json_bytes_max_;
-  bool decoded_ = false;
+  tenant_id tenant_;
+  json_form json_;
+  bool decoded_ = false, translated_ = false;
 };
 
 }  // namespace waggle::rest

@@ -115,8 +115,8 @@ pipeline::pipeline(route_table table, database& db, authenticator& door, const s
   m->seconds = &seconds.histogram({"unmatched"});
 }
 
-boost::asio::awaitable<http_response> pipeline::handle_encoded(http_request& request, const request_codec& codec) {
-  encoded_request encoded(codec, db_.rt(), config_.server.body_bytes_max);
+boost::asio::awaitable<http_response> pipeline::handle_encoded(http_request& request, request_codec& codec) {
+  encoded_request encoded(request, codec, db_.rt(), config_.server.body_bytes_max);
   co_return co_await serve(request, &encoded);
 }
 
@@ -142,12 +142,13 @@ boost::asio::awaitable<http_response> pipeline::serve(http_request& request, enc
   if (first)
     if (const auto recorded = co_await audit_->record(*audited, outcome.intent); !recorded) response = refuse(recorded.error(), request, match, outcome);
   in_flight_.add(-1);
+  const auto json_bytes = encoded ? encoded->json_bytes_of(response) : std::nullopt;
   if (outcome.billed) {
-    tenants_.meter.count_bytes(*outcome.billed, outcome.body_bytes, response.body.size());
-    tenants_.metrics.bytes(*outcome.billed, outcome.body_bytes, response.body.size());
+    tenants_.meter.count_bytes(*outcome.billed, outcome.body_bytes, json_bytes.value_or(response.body.size()));
+    tenants_.metrics.bytes(*outcome.billed, outcome.body_bytes, json_bytes.value_or(response.body.size()));
   }
   const auto owner = outcome.who ? outcome.who->tenant.value_or(tenant_id()) : tenant_id();
-  if (encoded)
+  if (encoded && !json_bytes)
     if (const auto done = co_await encoded->encode(response, owner); !done) response = refuse(done.error(), request, match, outcome);
   request.memory->handled(response.body.size());
   count(match, request, response.status, outcome);
@@ -223,7 +224,7 @@ boost::asio::awaitable<http_response> pipeline::answer_once(http_request& reques
   // Responses that nobody reads must not pile up. A write has happened by now, so its response is always sent.
   // Building a response takes twice its size, and this one is built. Encoding it takes its parsed form and the message.
   if (match.found && match.found->permission == 'R' && outcome.seen.permission_class == 0 && !(outcome.elsewhere && uses_graph(*match.found)))
-    if (const auto room = request.memory->reserve_answer(encoded ? 2 * answer->body.size() : answer->body.size() / 2); !room)
+    if (const auto room = request.memory->reserve_answer(encoded && !encoded->json_bytes_of(*answer) ? 2 * answer->body.size() : answer->body.size() / 2); !room)
       co_return refuse(room.error(), request, match, outcome);
   if (!outcome.elsewhere) tell_tenant(outcome, *answer);
   co_return std::move(*answer);
@@ -292,7 +293,7 @@ boost::asio::awaitable<result<http_response>> pipeline::answer_as(principal_ptr 
   if (outcome.who) request.memory->set_owner(who->tenant.value_or(tenant_id()));
   const auto from = outcome.who ? sender::known : sender::unproven;
   if (encoded) {
-    auto decoding = encoded->decode(request, from, who->tenant.value_or(tenant_id()), table_, match);
+    auto decoding = encoded->decode(from, who->tenant.value_or(tenant_id()), table_, match);
     if (const auto decoded = co_await std::move(decoding); !decoded) co_return decoded.error();
   }
   const auto waits_for = forwarder_ && !is_for_any_node(*match.found, node_) ? std::optional(subject_of(match, *who, request)) : std::nullopt;
@@ -304,7 +305,9 @@ boost::asio::awaitable<result<http_response>> pipeline::answer_as(principal_ptr 
       if (!stale) co_return stale.error();
       if (*stale) access = request_forwarder::prefers_leader;
     }
+    if (encoded) request.unread = encoded->json_source();
     auto where = co_await forwarder_->find(request, *waits_for, access);
+    if (encoded) request.unread = nullptr;
     if (!where) co_return where.error();
     outcome.elsewhere = where->answer.has_value();
     if (where->answer) co_return std::move(*where->answer);
@@ -362,16 +365,16 @@ boost::asio::awaitable<result<http_response>> pipeline::answer_as(principal_ptr 
   // No GET has a use for one, whoever sends it.
   if (request.unread && match.found->method != "GET")
     if (auto came = co_await request.unread->read(from); !came) co_return came.error();
-  outcome.body_bytes = request.body.size();
+  outcome.body_bytes = encoded ? encoded->json().bytes : request.body.size();
   // Public routes refuse a large body without parsing it.
   if (outcome.body_bytes > request_memory::free_bytes && match.found->permission != 'P') {
     const std::size_t converted = calls_routes(*match.found) ? 2 * outcome.body_bytes : 0;
-    const auto needed = decoding_bytes(request.body) + converted;
+    const auto needed = encoded ? decoding_bytes(outcome.body_bytes, encoded->json().values) : decoding_bytes(request.body) + converted;
     if (const auto room = co_await request.memory->reserve_decoding(needed); !room) co_return room.error();
   }
   handler_context context{{scope, db_, request_config_, std::move(who), admission_}, scope, *this};
   journal_writes(scope, match, outcome);
-  auto running = run(*match.found, context, *copies, counts ? &mine.limits : nullptr, outcome);
+  auto running = run(*match.found, context, *copies, counts ? &mine.limits : nullptr, outcome, encoded ? encoded->server() : nullptr);
   if (may_stream(*match.found)) co_return co_await std::move(running);
   const handler_ticket ticket(db_.rt(), tenant, match.found->function, outcome.body_bytes);
   auto scheduled = ticket.run(std::move(running));
@@ -409,7 +412,7 @@ boost::asio::awaitable<write_concern> pipeline::with_factor(request_scope& scope
 }
 
 boost::asio::awaitable<result<http_response>> pipeline::run(const route& to, handler_context& context, write_concern copies,
-                                                            const tenant_limits* limits, request_outcome& outcome) {
+                                                            const tenant_limits* limits, request_outcome& outcome, request_codec* server) {
   auto& scope = context.scope;
   const auto& tenant = scope.who().tenant();
   const auto began_us = system_clock().steady_us();
@@ -420,7 +423,7 @@ boost::asio::awaitable<result<http_response>> pipeline::run(const route& to, han
       if (const auto checked = co_await check_unread_input(context, *shape); !checked) co_return checked.error();
   }
   if (const auto read = scope.read_allow_partial(); !read) co_return read.error();
-  auto handling = to.handler ? to.handler(context) : answer_not_implemented();
+  auto handling = server ? server->serve(context) : to.handler ? to.handler(context) : answer_not_implemented();
   auto answer = co_await std::move(handling);
   // Encoding the hits has read their segments too.
   if (scope.only_reads() && scope.segments().met_damage()) answer = segment_reads::refusal();

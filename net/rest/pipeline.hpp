@@ -41,7 +41,7 @@ class pipeline final : public http_handler, public codec_handler, public route_c
            tenant_services& tenants, audit_trail* audit, bool has_local_users, request_forwarder* forwarder, memory_budget& memory);
   const route_table& table() const override { return table_; }
   boost::asio::awaitable<http_response> handle(http_request& request) override { return serve(request, nullptr); }
-  boost::asio::awaitable<http_response> handle_encoded(http_request& request, const request_codec& codec) override;
+  boost::asio::awaitable<http_response> handle_encoded(http_request& request, request_codec& codec) override;
   void answered_by_server(const http_request& request, int status, ec why) override;
   void discard(std::string body) override;
   boost::asio::awaitable<result<void>> run_part(handler_context& outer, const operation_call& call,
@@ -99,7 +99,7 @@ class pipeline final : public http_handler, public codec_handler, public route_c
   boost::asio::awaitable<write_concern> with_factor(request_scope& scope, write_concern wanted);
   /// `limits`: of the tenant, if its work is counted.
   boost::asio::awaitable<result<http_response>> run(const route& to, handler_context& context, write_concern copies, const tenant_limits* limits,
-                                                    request_outcome& outcome);
+                                                    request_outcome& outcome, request_codec* server = nullptr);
   boost::asio::awaitable<result<void>> admit_part(handler_context& outer, const operation_call& call, http_request& head,
                                                   const route_match& match, request_outcome& outcome);
   /// Of a route that another one has called, or was about to.

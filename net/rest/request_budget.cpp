@@ -167,12 +167,16 @@ std::shared_ptr<request_memory> request_budget::open(const http_request& request
 
 std::size_t decoding_bytes(std::string_view body) {
   // The parser's memory grows with the number of values. Samples spare the worker a pass over the whole body.
-  constexpr std::size_t samples = 64, sample_bytes = 128, bytes_per_value = 32;
+  constexpr std::size_t samples = 64, sample_bytes = 128;
   std::size_t commas = 0;
   for (std::size_t i = 0; i < samples; ++i)
     commas += static_cast<std::size_t>(std::ranges::count(body.substr(body.size() / samples * i, sample_bytes), ','));
-  const auto values = body.size() * commas / (samples * sample_bytes);
-  return std::max(6 * body.size(), 3 * body.size() + bytes_per_value * values);
+  return decoding_bytes(body.size(), body.size() * commas / (samples * sample_bytes));
+}
+
+std::size_t decoding_bytes(std::size_t body_bytes, std::size_t values) {
+  constexpr std::size_t bytes_per_value = 32;
+  return std::max(6 * body_bytes, 3 * body_bytes + bytes_per_value * values);
 }
 
 }  // namespace waggle::rest

@@ -37,5 +37,6 @@ class request_budget {
 
 /// An estimate of the memory that parsing a JSON body and carrying it out take, beside the body itself.
 std::size_t decoding_bytes(std::string_view body);
+std::size_t decoding_bytes(std::size_t body_bytes, std::size_t values);
 
 }  // namespace waggle::rest

@@ -34,22 +34,23 @@ result<named_vector> read_multivector(const json_value& json, std::string_view f
 }
 
 void write_dense_value(json_writer& w, std::span<const float> values, bool unit_length) {
-  constexpr double near_enough = 1e-6;
-  double squares = 0;
-  if (unit_length)
-    for (const float v : values) squares += static_cast<double>(v) * v;
-  if (squares == 0 || std::abs(squares - 1) <= near_enough) {
-    w.value(values);
-    return;
-  }
-  const double length = std::sqrt(squares);
-  std::vector<float> unit(values.size());
-  std::transform(values.begin(), values.end(), unit.begin(),
-                 [length](float v) { return static_cast<float>(v / length); });
-  w.value(std::span<const float>(unit));
+  std::vector<float> scaled;
+  w.value(unit_length ? with_unit_length(values, scaled) : values);
 }
 
 }  // namespace
+
+std::span<const float> with_unit_length(std::span<const float> values, std::vector<float>& scaled) {
+  constexpr double near_enough = 1e-6;
+  double squares = 0;
+  for (const float v : values) squares += static_cast<double>(v) * v;
+  if (squares == 0 || std::abs(squares - 1) <= near_enough) return values;
+  const double length = std::sqrt(squares);
+  scaled.resize(values.size());
+  std::transform(values.begin(), values.end(), scaled.begin(),
+                 [length](float v) { return static_cast<float>(v / length); });
+  return scaled;
+}
 
 result<named_vector> read_vector_value(const json_value& json, std::string_view field) {
   if (json.missing()) return failure::validation(field, "is required");

@@ -33,5 +33,7 @@ void write_vector_value(json_writer& w, const vector_view& v, bool unit_length =
 
 /// The member `named_vectors`, if there are any. With a schema, only those that it declares.
 void write_named_vectors(json_writer& w, const point_vectors& vectors, const vector_schema* schema);
+/// `values` themselves if they have that length or none, and else `scaled`.
+std::span<const float> with_unit_length(std::span<const float> values, std::vector<float>& scaled);
 
 }  // namespace waggle::rest

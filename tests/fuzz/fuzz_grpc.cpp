@@ -14,6 +14,7 @@
 #include "net/grpc/response_encoder.hpp"
 #include "net/grpc/status.hpp"
 #include "net/http/target.hpp"
+#include "tests/support/grpc_decoding.hpp"
 
 using namespace waggle;
 using namespace waggle::grpc;
@@ -21,19 +22,24 @@ using fuzz::require;
 
 namespace {
 
-void check_request(const method& called, std::string_view bytes) {
+void check_decoding(const method& called, std::string_view bytes) {
   constexpr std::size_t json_bytes_max = 4096;
-  const auto decoded = decode_request(called, bytes, json_bytes_max);
+  const auto decoded = check_request(called, bytes, json_bytes_max);
   if (!decoded) {
     const auto code = decoded.error().code;
     require(code == ec::validation_error || code == ec::payload_too_large, "a refusal blames the request");
     return;
   }
-  require(decoded->body.size() <= json_bytes_max, "the body is bounded");
+  std::string body;
+  translate_request(called, bytes, body);
+  require(body.size() == decoded->body.bytes && body.size() <= json_bytes_max, "the body is measured and bounded");
   json_parser parser;
-  const auto json = parser.parse(called.verb == "GET" ? "{}" : decoded->body);
+  const auto json = parser.parse(called.verb == "GET" ? "{}" : body);
   require(json ? json->is_object() : json.error().message.find("nested deeper") != std::string::npos,
           "the body is a JSON object");
+  static const sample_collection collection;
+  if (json && collection.has_typed_form(called, bytes))
+    require(collection.route_accepts(called, *json), "a typed request is one that its route accepts");
   http_request request;
   request.target = decoded->target;
   std::string_view authority;
@@ -84,7 +90,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   auto input = fuzz::view(data, size);
   const auto methods = all_methods();
   const auto& called = methods[fuzz::take_choice(input) % methods.size()];
-  check_request(called, input);
+  check_decoding(called, input);
   check_response(called, input);
   check_packed_floats(input);
   require(parse_timeout_us(input).value_or(0) >= 0, "a timeout is not negative");

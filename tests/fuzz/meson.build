@@ -5,7 +5,7 @@ fuzz_targets = {
   'fuzz_cypher': [graph_query_dep],
   'fuzz_filter': [payload_dep, text_dep],
   'fuzz_graphql': [graphql_requests_dep],
-  'fuzz_grpc': [grpc_codec_dep],
+  'fuzz_grpc': [grpc_typed_dep],
   'fuzz_http': [http_reading_dep, rest_requests_dep],
   'fuzz_import': [import_readers_dep],
   'fuzz_log_entry': [log_dep],

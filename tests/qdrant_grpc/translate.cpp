@@ -1,6 +1,6 @@
 // The gRPC translation without a node, for the tests of this folder. It answers each line of its input with one:
 //   describe METHOD        the method's messages and enums, as JSON
-//   decode METHOD HEX      {"target", "body"} of a request message, or {"error"}
+//   decode METHOD HEX      {"target", "body", "bytes", "typed"} of a request message, or {"error"}
 //   encode METHOD JSON     the response message, in hex
 #include <cstddef>
 #include <cstdint>
@@ -13,6 +13,7 @@
 #include "base/text_out.hpp"
 #include "net/grpc/request_decoder.hpp"
 #include "net/grpc/response_encoder.hpp"
+#include "tests/support/grpc_decoding.hpp"
 
 namespace {
 using namespace waggle;
@@ -53,12 +54,16 @@ std::string decode(const method& called, const std::string& hex) {
   std::string bytes, out;
   for (std::size_t at = 0; at < hex.size(); at += 2)
     bytes += static_cast<char>(std::stoi(hex.substr(at, 2), nullptr, 16));
-  const auto request = decode_request(called, bytes, std::size_t{1} << 16);
+  const auto request = check_request(called, bytes, std::size_t{1} << 16);
   json_writer w(out);
-  if (request)
-    w.begin_object().member("target", request->target).member("body", request->body).end_object();
-  else
+  if (!request) {
     w.begin_object().member("error", request.error().message).end_object();
+    return out;
+  }
+  std::string body;
+  translate_request(called, bytes, body);
+  w.begin_object().member("target", request->target).member("body", body).member("bytes", request->body.bytes);
+  w.member("typed", sample_collection().has_typed_form(called, bytes)).end_object();
   return out;
 }
 

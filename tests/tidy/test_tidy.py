@@ -65,7 +65,7 @@ DIRECTIONS = {
     "net/admin": [*API, "storage/audit", "storage/backup", "storage/seal", "actors/*", "net/identity", "net/rest"],
     "net/qdrant": [*API, "storage/segment", "storage/shard", "actors/backup", "actors/operations", "net/rest"],
     "net/vectorizer": [*API, "actors/operations", "net/rest"],
-    "net/grpc": ["base", "net/http"],
+    "net/grpc": ["base", "storage/payload", "actors/operations", "net/http", "net/rest", "net/qdrant"],
     "net/bolt": ["base", "graph_query", "net/http"],
     "net/mcp": [*API, "actors/metering", "actors/operations", "actors/runtime", "net/rest"],
     "net/graphql_front": [*API, "graphql", "actors/operations", "net/rest"],

@@ -59,7 +59,9 @@ def fill(node: Any, rows: Any) -> None:
     for first in range(0, len(rows), 500):
         ids = list(range(first, min(first + 500, len(rows))))
         payloads = [{"text": 8 * f"Sentence number {n}. ", "source": f"file{n % 97}.md", "page": n % 31} for n in ids]
-        node.call("PUT", COLLECTION + "/points", {"batch": {"ids": ids, "vectors": rows[ids].tolist(), "payloads": payloads}})
+        node.call(
+            "PUT", COLLECTION + "/points", {"batch": {"ids": ids, "vectors": rows[ids].tolist(), "payloads": payloads}}
+        )
     # A build in the background would count as the searches' CPU time.
     while not node.call("POST", "/collections/docs/force-save")["flushed"]:
         pass
@@ -86,15 +88,22 @@ def http_series(link: socket.socket, path: str, bodies: list[Any]) -> Series:
     return Series(send, [request(body) for body in bodies], read_ids)
 
 
-def all_series(node: Any, link: socket.socket, channel: Any, queries: Any, payloads: bool) -> Iterator[tuple[str, Series]]:
+def all_series(
+    node: Any, link: socket.socket, channel: Any, queries: Any, payloads: bool
+) -> Iterator[tuple[str, Series]]:
     shown = {"limit": K, "with_payload": payloads}
     native = {"limit": K, "include_metadata": payloads, "include_vectors": False, "compact": True}
     yield "native", http_series(link, "/collections/docs/search", [{"vector": one, **native} for one in queries])
     if "/collections/{name}/query" in node.call("GET", "/openapi.json")["paths"]:
-        yield "native /query", http_series(link, "/collections/docs/query", [{"vector": one, **shown} for one in queries])
+        yield (
+            "native /query",
+            http_series(link, "/collections/docs/query", [{"vector": one, **shown} for one in queries]),
+        )
     yield "Qdrant REST", http_series(link, COLLECTION + "/points/query", [{"query": one, **shown} for one in queries])
     options = {"collection_name": "docs", "limit": K, "with_payload": {"enable": payloads}}
-    messages = [grpc_calls.serialized(QUERY, {"query": {"nearest": {"dense": {"data": one}}}, **options}) for one in queries]
+    messages = [
+        grpc_calls.serialized(QUERY, {"query": {"nearest": {"dense": {"data": one}}}, **options}) for one in queries
+    ]
 
     def read_ids(reply: bytes) -> list[int]:
         return [hit.id.num for hit in grpc_calls.METHODS[QUERY].response(reply).result]

@@ -361,7 +361,7 @@ rest::route_table node::routes() {
   table.add(rest::upgrade_routes, {*data_->upgrade});
   table.add(rest::damage_routes, {state_, *tenancy_->damage, cluster_->rpc.get()});
   table.add(rest::replication_routes, {state_, door, metrics_});
-  qdrant::add_routes(table, state_);
+  qdrant::add_routes(table, state_, {front_->collection_rates});
   table.add(qdrant::snapshot_file_routes, {tenancy_->backups ? &tenancy_->backups->snapshots : nullptr});
   vectorizer::add_routes(table, {config_, state_, metrics_, front_->tenants->slow});
   mcp::add_routes(table, {mcp_, state_.version, usage.ledgers});
@@ -402,7 +402,7 @@ result<void> node::listen() {
   }
   if (!grpc_listen_.empty()) {
     auto options = http_options_at(grpc_listen_, config_, "grpc");
-    options.protocol = grpc::protocol_for(*front_->pipeline);
+    options.protocol = grpc::protocol_for(*front_->pipeline, {front_->collection_rates});
     front_->grpc_server = std::make_unique<http_server>(std::move(options), contexts(), *front_->pipeline);
     if (auto listening = front_->grpc_server->start(); !listening) return listening;
     log_event(log_level::info, "grpc", "Qdrant's gRPC services have a listener", {{"port", front_->grpc_server->port()}});

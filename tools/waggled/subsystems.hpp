@@ -38,6 +38,7 @@
 #include "net/peers/peer_door.hpp"
 #include "net/peers/peer_lines.hpp"
 #include "net/peers/request_forwarder.hpp"
+#include "net/qdrant/collection_rates.hpp"
 #include "net/rest/audit_trail.hpp"
 #include "net/rest/mount.hpp"
 #include "net/rest/pipeline.hpp"
@@ -132,6 +133,8 @@ struct tenancy_subsystem {
 /// What serves clients.
 struct front_subsystem {
   std::unique_ptr<rest::tenant_services> tenants;
+  std::shared_ptr<waggle::qdrant::collection_rates> collection_rates =
+      std::make_shared<waggle::qdrant::collection_rates>();
   std::unique_ptr<rest::pipeline> pipeline;
   std::unique_ptr<http_server> server;
   std::unique_ptr<rest::mount> qdrant;  ///< null without qdrant.listen, as is the next

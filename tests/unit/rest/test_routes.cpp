@@ -33,7 +33,7 @@ const route_table& whole_table() {
   static const node_state node;
   static const auto whole = [] {
     route_table table;
-    qdrant::add_routes(table, node);
+    qdrant::add_routes(table, node, {});
     add_unbound(table, identity_routes, audit_routes, usage_routes, tenant_admin_routes, transfer_routes, backup_routes,
                 cluster_backup_routes, cluster_routes, replication_routes, store_routes, damage_routes, server_routes, mcp::endpoint_routes,
                 graphql_routes, qdrant::snapshot_file_routes);

@@ -4,7 +4,7 @@ doctest_main = static_library('doctest_main', 'support/doctest_main.cpp', overri
 test_dep = declare_dependency(link_with: doctest_main, dependencies: doctest_dep,
   compile_args: ['-Og', '-DDOCTEST_CONFIG_SUPER_FAST_ASSERTS'])
 subdir('support')
-foreach suite : ['base', 'seal', 'kv', 'log', 'payload', 'text', 'index', 'shard', 'apply', 'raft', 'replication', 'data', 'runtime', 'audit',
+foreach suite : ['base', 'seal', 'kv', 'log', 'payload', 'text', 'schema', 'index', 'shard', 'apply', 'raft', 'replication', 'data', 'runtime', 'audit',
                  'auth', 'backups', 'bolt', 'config', 'graphql', 'graph', 'graph_query', 'http', 'hub', 'identity', 'mcp', 'peers', 'query', 'rest', 'tenants', 'usage', 'wagglectl', 'mock_hub']
   subdir('unit' / suite)
 endforeach

@@ -115,6 +115,7 @@ PREFIX, THE = {"tokenizer": "prefix"}, {"stopwords": {"custom": ["The"]}}
         ({"stopwords": "english"}, "text", {"the": [], "about those budget": [2], "über budget": []}),
         ({"stopwords": {"languages": ["german", "hungarian"], "custom": ["x"]}}, "text", {"über ők x budget": [2]}),
         ({"stopwords": "german", "ascii_folding": True}, "text", {"Über budget": [2]}),
+        ({"stopwords": "german", "tokenizer": "multilingual"}, "text", {"Über hauser": [7]}),
         (THE, "phrase", {"visit clover": [1], "visit the clover": [1]}),
         ({"stemmer": {"type": "snowball", "language": "english"}}, "text", {"visiting bumblebee": [1]}),
         ({"stemmer": {"type": "snowball", "language": "de"}}, "text", {"Haus": [7]}),
@@ -181,16 +182,16 @@ def test_a_uuid_index_matches_any_spelling(qdrant):
 
 
 def test_null_in_an_array(qdrant):
-    assert found(qdrant, {"is_null": {"key": "a"}}) == [1]
+    assert found(qdrant, {"is_null": {"key": "a"}}) == [1, 2]
     assert found(qdrant, {"key": "a", "is_null": True}) == [1, 2]
     declare(qdrant, "a", "integer")
     assert found(qdrant, {"is_null": {"key": "a"}}) == [1, 2]
 
 
-def test_emptiness_beside_a_key_tests_each_value(qdrant):
+def test_both_spellings_of_emptiness_agree(qdrant):
     assert found(qdrant, {"is_empty": {"key": "parts[].n"}}) == [1, 2, 3, 6, 7, 8]
-    assert found(qdrant, {"key": "parts[].n", "is_empty": True}) == [1, 2, 3, 4, 6, 7, 8]
-    assert found(qdrant, {"key": "parts[].n", "is_null": False}) == list(PAYLOADS)
+    assert found(qdrant, {"key": "parts[].n", "is_empty": True}) == [1, 2, 3, 6, 7, 8]
+    assert found(qdrant, {"key": "parts[].n", "is_null": False}) == [1, 2, 3, 5, 6, 7, 8]
 
 
 def test_a_delete_removes_what_a_read_finds(qdrant):

@@ -196,3 +196,29 @@ def test_a_search_needs_a_filter_where_the_collection_asks_for_no_global_graph(d
     assert refusing_setting(docs, "POST", query, NEAR) == "search_allow_exact"
     docs.ok("PATCH", DOCS, {"hnsw_config": {"m": 16}})
     assert len(docs.ids("query", NEAR)) == 3
+
+
+def test_reads_must_name_their_tenants(docs):
+    restrict(docs, require_tenant_filter=True)
+    assert docs.ids("scroll", {}) == [0, 1, 2]
+    docs.ok("PUT", f"{DOCS}/index", {"field_name": "colour", "field_schema": {"type": "keyword", "is_tenant": True}})
+    others, some = ({"key": "colour", "match": {kind: ["red"]}} for kind in ("except", "any"))
+    unbounded = [{}, {"filter": {"must_not": [RED]}}, must(others), must(nested(RED)), must({**RED, "key": "n"})]
+    reads = {"points/query": NEAR, "points/query/groups": {**NEAR, "group_by": "n"}, "facet": {"key": "n"}}
+    for route in (*reads, "points/scroll", "points/count", "points/search/matrix/pairs"):
+        path, body = f"{DOCS}/{route}", reads.get(route, {})
+        assert {refusing_setting(docs, "POST", path, body | one) for one in unbounded} == {"require_tenant_filter"}
+        for condition in (RED, some):
+            docs.ok("POST", path, body | must(condition))
+    fused = {"query": {"fusion": "rrf"}, "prefetch": [NEAR | must(RED), NEAR]}
+    assert refusing_setting(docs, "POST", f"{POINTS}/query", fused) == "require_tenant_filter"
+    for body in (fused | must(RED), fused | {"prefetch": NEAR | must(RED)}):
+        assert len(docs.ids("query", body)) == 3
+    assert len(docs.ok("POST", POINTS, {"ids": [1]})) == 1
+
+
+def test_a_step_is_judged_as_it_was_sent(docs):
+    restrict(docs, filter_max_conditions=1, search_max_hnsw_ef=10**6)
+    assert sorted(docs.ids("query", {"query": 1, **must(RED), "prefetch": NEAR | must(RED)})) == [0, 2]
+    wide = {**NEAR, "params": {"hnsw_ef": 10**6 + 1}}
+    assert refusing_setting(docs, "POST", f"{POINTS}/query", wide) == "search_max_hnsw_ef"

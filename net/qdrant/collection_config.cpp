@@ -7,7 +7,7 @@
 #include "base/text_out.hpp"
 #include "net/qdrant/index_params.hpp"
 #include "net/qdrant/members.hpp"
-#include "net/qdrant/strict_mode.hpp"
+#include "net/qdrant/strict_config.hpp"
 #include "net/qdrant/vector_params.hpp"
 #include "storage/json/schema_request.hpp"
 #include "storage/payload/payload.hpp"

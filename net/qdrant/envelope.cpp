@@ -5,8 +5,6 @@
 
 #include "base/clock.hpp"
 #include "net/http/error_body.hpp"
-#include "net/qdrant/request_cost.hpp"
-#include "net/qdrant/strict_mode.hpp"
 
 namespace waggle::qdrant {
 namespace {
@@ -67,28 +65,6 @@ std::string sentence(const failure& why, const http_request& request) {
     case 500: return "Service internal error: " + message;
     default: return message;
   }
-}
-
-reply<void> check_strict_mode(handler_context& c, const strict_mode& strict, request_kind kind, json_value body, const open_collection& in) {
-  if (const auto seconds = timeout_of(c.http(), body))
-    if (auto fine = strict.check_timeout(*seconds); !fine) co_return fine;
-  auto checking = c.db.take_in(c.scope, [&] {
-    const auto allowed = strict.check(kind, body);
-    return allowed && !changes_points(kind) ? strict.check_graph_use(body, in.vectors) : allowed;
-  });
-  const auto allowed = co_await std::move(checking);
-  if (!allowed) co_return allowed;
-  if (const auto rate = strict.rate_for(kind)) {
-    const auto& record = in.reader->record();
-    const auto taken = c.rates->take({record.owner, record.id}, *rate, request_cost(kind, body), system_clock().steady_us());
-    if (!taken) co_return taken;
-  }
-  if (!strict.limits_growth(kind)) co_return allowed;
-  auto measuring = c.db.summarize(c.scope, in.reader);
-  const auto summary = co_await std::move(measuring);
-  if (!summary) co_return summary.error();
-  const auto& now = summary->counters;
-  co_return strict.check_size(kind, {now.points, in.config().has_new_vector_kinds() ? now.bytes - now.payload_bytes : now.points * in.config().dimension * sizeof(float), now.payload_bytes});
 }
 
 }  // namespace
@@ -160,16 +136,6 @@ std::string write_result(handler_context& c, const json_value& body, std::uint64
 
 http_response written(handler_context& c, const json_value& body, std::uint64_t operation_id) {
   return enveloped(c.http(), write_result(c, body, operation_id));
-}
-
-reply<open_collection> open(handler_context& c, request_kind kind, json_value body, bool views) {
-  auto in = co_await ops::open(c, c.scope.path_value(0), views);
-  if (!in) co_return in;
-  if (const auto strict = strict_mode::of(in->reader->record().notes)) {
-    const auto allowed = co_await check_strict_mode(c, *strict, kind, body, *in);
-    if (!allowed) co_return allowed.error();
-  }
-  co_return in;
 }
 
 }  // namespace waggle::qdrant

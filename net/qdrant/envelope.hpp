@@ -24,7 +24,4 @@ result<std::uint64_t> timeout_of(const http_request& request, const json_value& 
 http_response written(handler_context& c, const json_value& body, std::uint64_t operation_id);
 std::string write_result(handler_context& c, const json_value& body, std::uint64_t operation_id);
 
-/// The collection that the path names, if its strict mode allows the request. `views`: for searches.
-reply<open_collection> open(handler_context& c, request_kind kind, json_value body, bool views);
-
 }  // namespace waggle::qdrant

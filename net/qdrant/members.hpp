@@ -33,7 +33,6 @@ enum class request_kind : std::uint8_t {
   delete_payload,
   clear_payload,
 };
-constexpr bool changes_points(request_kind kind) { return kind > request_kind::write; }
 
 /// NOT_IMPLEMENTED for a feature of Qdrant that is missing, else VALIDATION_ERROR. Both name the member.
 result<void> check_members(const json_value& object, request_kind kind);

@@ -1,12 +1,12 @@
 # Reading what Qdrant's clients send needs no node: a library of its own, for tests and fuzzers.
 qdrant_requests_lib = static_library('waggle_qdrant_requests',
   custom_target(kwargs: core_unit, output: 'qdrant_requests.unity.cpp', input: [
-    'collection_rates.cpp', 'documents.cpp', 'example_queries.cpp', 'form_data.cpp', 'index_needs.cpp', 'index_params.cpp',
-    'members.cpp', 'points.cpp', 'query.cpp', 'request_cost.cpp', 'strict_mode.cpp']),
+    'collection_rates.cpp', 'documents.cpp', 'example_queries.cpp', 'form_data.cpp', 'index_params.cpp',
+    'members.cpp', 'points.cpp', 'query.cpp']),
   custom_target(kwargs: core_unit, output: 'read_decoder.unity.cpp', input: ['read_decoder.cpp', 'read_request.cpp']),
   custom_target(kwargs: core_unit, output: 'write_decoder.unity.cpp', input: ['write_decoder.cpp']),
   custom_target(kwargs: core_unit, output: 'strict.unity.cpp', input: [
-    'strict_checks.cpp', 'strict_filters.cpp', 'strict_request.cpp']),
+    'strict_checks.cpp', 'strict_config.cpp', 'strict_filters.cpp', 'strict_request.cpp']),
   include_directories: root_inc, dependencies: [rest_requests_dep, query_dep])
 qdrant_requests_dep = declare_dependency(link_with: qdrant_requests_lib, dependencies: [rest_requests_dep, query_dep])
 qdrant_lib = static_library('waggle_qdrant',

@@ -9,7 +9,6 @@
 #include "net/qdrant/form_data.hpp"
 #include "net/qdrant/query.hpp"
 #include "net/qdrant/strict_checks.hpp"
-#include "net/qdrant/strict_mode.hpp"
 #include "net/qdrant/write_decoder.hpp"
 #include "storage/payload/payload.hpp"
 

@@ -187,7 +187,6 @@ filter_condition filter_binder::emptiness(std::string_view name, payload_path pa
 }
 
 result<filter_condition> filter_binder::include(const filter& part, std::size_t depth) {
-  if (!nested_in_.empty()) return failure::internal("a bound filter cannot be part of a nested condition");
   const auto whole = part.bound_ ? part.bound_ : std::make_shared<const bound_filter>();
   auto size = whole->size;
   size.depth = depth + std::max<std::size_t>(size.depth, 1);

@@ -167,16 +167,6 @@ filter_builder& filter_builder::begin_group() {
   return *this;
 }
 
-filter_builder& filter_builder::begin_nested(std::string_view key) {
-  const auto path = path_of(key);
-  if (!path || !passes(binder_.count({.depth = open_.size() + 1}))) return *this;
-  auto& inner = open_.emplace_back();
-  inner.key = key;
-  inner.elements = path->every_element();
-  binder_.enter_nested(*inner.elements);
-  return *this;
-}
-
 std::string filter_builder::close(group& done) {
   constexpr std::array<std::string_view, min_should_clause> names{"must", "should", "must_not"};
   for (const auto list : clause_lists) put_cheap_first(done.clauses.*list);
@@ -199,11 +189,7 @@ filter_builder& filter_builder::end() {
   auto done = std::move(open_.back());
   open_.pop_back();
   const auto json = close(done);
-  auto clauses = std::make_unique<const filter_clauses>(std::move(done.clauses));
-  if (!done.elements) return append(group_condition{std::move(clauses)}, json);
-  binder_.leave_nested();
-  return append(element_condition{std::move(*done.elements), std::move(clauses)},
-                object_of("nested", keyed_object(done.key, "filter", json)));
+  return append(group_condition{std::make_shared<const filter_clauses>(std::move(done.clauses))}, json);
 }
 
 result<filter> filter_builder::build() {
@@ -211,11 +197,6 @@ result<filter> filter_builder::build() {
   if (open_.size() != 1) return failure::internal("a filter has a group without an end");
   const auto json = close(open_.front());
   return binder_.finish(std::move(open_.front().clauses), json);
-}
-
-result<filter> both_filters(const filter& a, const filter& b) {
-  if (a.matches_all() || b.matches_all()) return a.matches_all() ? b : a;
-  return filter_builder(a.context()).add(a).add(b).build();
 }
 
 }  // namespace waggle

@@ -36,11 +36,10 @@ class filter_builder {
   filter_builder& has_vector(std::string_view name);
   /// Any one condition that a client has sent as JSON.
   filter_builder& condition(const json_value& json);
-  /// Shares the tree of a filter of the same collection and dialect. Not inside `begin_nested`.
+  /// Shares the tree of a filter of the same collection and dialect.
   filter_builder& add(const filter& part);
 
   filter_builder& begin_group();
-  filter_builder& begin_nested(std::string_view key);
   filter_builder& end();
 
   result<filter> build();
@@ -50,8 +49,6 @@ class filter_builder {
     filter_clauses clauses;
     std::array<std::string, 4> json;  ///< of each clause's conditions
     std::size_t clause = 0;
-    std::optional<payload_path> elements;  ///< of a nested condition
-    std::string key;                       ///< likewise
   };
 
   filter_builder& into(std::size_t clause);
@@ -75,8 +72,5 @@ class filter_builder {
   std::vector<group> open_;  ///< the outermost first
   std::optional<failure> error_;
 };
-
-/// Matches what both match. They are of one collection and dialect. Fails if together they exceed a limit.
-result<filter> both_filters(const filter& a, const filter& b);
 
 }  // namespace waggle

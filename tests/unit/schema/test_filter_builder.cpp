@@ -26,6 +26,10 @@ filter_builder building(filter_dialect dialect = filter_dialect::qdrant) {
   return filter_builder(sample_context(dialect));
 }
 
+result<filter> both_filters(const filter& a, const filter& b) {
+  return filter_builder(a.context()).add(a).add(b).build();
+}
+
 /// The ids of the matching samples, which are their places.
 std::string accepted(const result<filter>& built) {
   REQUIRE(built.has_value());
@@ -53,7 +57,9 @@ TEST_CASE("filter builder: each condition and clause") {
   CHECK(accepted(building().is_empty("k").must_not().has_id({"4"}).build()) == "3");
   CHECK(accepted(building().should().has_id({"0"}).begin_group().is_empty("t").is_empty("p").end().build()) == "02");
   CHECK(accepted(building().min_should(2).has_id({"0", "2"}).is_empty("t").has_vector("w").build()) == "2");
-  CHECK(accepted(building().begin_nested("p").match("a", 2L).match("b", true).end().build()) == "4");
+  json_parser parser;
+  const auto nested = parser.parse(R"({"nested":{"key":"p","filter":{"must":{"key":"a","match":{"value":1}}}}})");
+  CHECK(accepted(building().match("p[].b", true).must_not().condition(nested.value()).build()) == "4");
   CHECK(building().add({}).begin_group().end().build()->matches_all());
   CHECK(accepted(building().must_not().add({}).build()).empty());
 }

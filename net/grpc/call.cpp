@@ -29,7 +29,13 @@ bool is_protobuf(std::string_view content_type) {
 
 call::call(std::shared_ptr<shard> home, call_channel& channel, stream_id id, const client_facts& client)
     : exchange(std::move(home), client.tls), channel_(channel), id_(id), message_(channel, id, request_, options_) {
-  know_peer(client.address);
+  constexpr std::size_t usual_headers = 16, usual_head_bytes = 512, route_segments_max = 7;
+  header_sizes_.reserve(usual_headers);
+  request_.headers.reserve(usual_headers);
+  request_.head_bytes.reserve(usual_head_bytes);
+  request_.segments.reserve(route_segments_max);
+  request_.client = request_.peer = client.address;
+  request_.client_address = client.address_text;
   begin_request();
   request_.protocol = grpc_protocol;
   request_.certificate = client.certificate;
@@ -133,19 +139,23 @@ void call::respond(http_response response) {
   message_.fail(failure(ec::bad_request));  // whatever else the client sends is dropped
   responded_us_ = last_progress_us_ = steady_now_us();
   pace_.start(responded_us_);
-  std::vector<http_header> headers{{":status", std::to_string(http_status_)},
-                                   {"content-type", std::string(message_content_type)},
-                                   {"grpc-accept-encoding", "gzip,deflate"},
-                                   {"x-correlation-id", request_.correlation_id}};
-  append_metadata(response, headers);
-  if (response.content_type == message_content_type) {
+  const bool succeeded = response.content_type == message_content_type;
+  std::vector<http_header> metadata;
+  append_metadata(response, metadata);
+  if (!succeeded) append_error_status(response, metadata);
+  const auto status = std::to_string(http_status_);
+  std::vector<http_header_view> headers{{":status", status},
+                                        {"content-type", message_content_type},
+                                        {"grpc-accept-encoding", "gzip,deflate"},
+                                        {"x-correlation-id", request_.correlation_id}};
+  for (const auto& one : metadata) headers.push_back({one.name, one.value});
+  if (succeeded) {
     response_ = std::move(response.body);
     prefix_ += '\0';
     for (const int shift : {24, 16, 8, 0}) prefix_ += static_cast<char>(response_.size() >> shift);
     count_unreserved();
     channel_.http2().respond(id_, headers);
   } else {
-    append_error_status(response, headers);
     channel_.http2().respond_without_body(id_, headers);
   }
   channel_.flush();

@@ -2,7 +2,6 @@
 // One unary call: its metadata become the head of its route's request, and the response becomes its message and status.
 // Shared by its connection and its coroutine; that connection's thread.
 #include <boost/asio/awaitable.hpp>
-#include <boost/asio/ip/address.hpp>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -24,7 +23,8 @@ namespace waggle::grpc {
 
 /// Who is at the other end of a connection.
 struct client_facts {
-  boost::asio::ip::address address;
+  ip_address address;
+  std::string address_text;
   bool tls = false;
   std::shared_ptr<const shown_certificate> certificate;
 };

@@ -49,7 +49,8 @@ class grpc_connection final : public connection,
         tls_context_(std::move(tls)),
         socket_(std::move(socket)),
         session_(*this, home_->options.header_bytes_max) {
-    client_.address = peer;
+    client_.address = peer.is_v4() ? ip_address::from_v4(peer.to_v4().to_bytes()) : ip_address(peer.to_v6().to_bytes());
+    client_.address_text = client_.address.to_string();
     if (tls_context_) tls_.emplace(socket_, *tls_context_);
   }
   ~grpc_connection() override {

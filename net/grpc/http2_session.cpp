@@ -24,7 +24,9 @@ nghttp2_nv as_pair(std::string_view name, std::string_view value) {
   const auto bytes = [](std::string_view text) {
     return reinterpret_cast<std::uint8_t*>(const_cast<char*>(text.begin()));
   };
-  return {bytes(name), bytes(value), name.size(), value.size(), NGHTTP2_NV_FLAG_NONE};
+  // A value that never repeats would only push the others out of HPACK's table.
+  const std::uint8_t flags = name == "x-correlation-id" ? NGHTTP2_NV_FLAG_NO_INDEX : NGHTTP2_NV_FLAG_NONE;
+  return {bytes(name), bytes(value), name.size(), value.size(), flags};
 }
 
 /// No exception may pass through the library.
@@ -115,7 +117,7 @@ nghttp2_session* new_session(http2_events& events) {
   return session;
 }
 
-void submit_response(nghttp2_session* session, stream_id id, std::span<const http_header> headers,
+void submit_response(nghttp2_session* session, stream_id id, std::span<const http_header_view> headers,
                      const nghttp2_data_provider* body) {
   std::vector<nghttp2_nv> pairs;
   pairs.reserve(headers.size());
@@ -157,12 +159,12 @@ bool http2_session::is_over() const {
   return nghttp2_session_want_read(session_.get()) == 0 && nghttp2_session_want_write(session_.get()) == 0;
 }
 
-void http2_session::respond(stream_id id, std::span<const http_header> headers) {
+void http2_session::respond(stream_id id, std::span<const http_header_view> headers) {
   const nghttp2_data_provider body{{}, on_body_wanted};
   submit_response(session_.get(), id, headers, &body);
 }
 
-void http2_session::respond_without_body(stream_id id, std::span<const http_header> headers) {
+void http2_session::respond_without_body(stream_id id, std::span<const http_header_view> headers) {
   submit_response(session_.get(), id, headers, nullptr);
 }
 

@@ -47,8 +47,8 @@ class http2_session {
   bool is_over() const;
 
   /// The body comes from `fill`, and the trailer says that the call succeeded.
-  void respond(stream_id id, std::span<const http_header> headers);
-  void respond_without_body(stream_id id, std::span<const http_header> headers);
+  void respond(stream_id id, std::span<const http_header_view> headers);
+  void respond_without_body(stream_id id, std::span<const http_header_view> headers);
   /// Tells the client that the stream was not processed, so that it may retry.
   void refuse(stream_id id);
   void cancel(stream_id id);

@@ -84,6 +84,13 @@ rest::answer method_codec::serve_write(rest::handler_context& context, qdrant::r
   const auto in = co_await qdrant::open_for_write(c, kind, selects_by_filter(called_, bytes));
   if (!in && blames_request(in.error())) co_return co_await serve_translated(context);
   if (!in) co_return in.error();
+  if (kind == qdrant::request_kind::write) {
+    // A decoded operation can be far larger than its message.
+    const auto operations = message_fields(*called_.request, bytes).take("operations").size();
+    if (operations > c.config.limits.batch_items_max) co_return co_await serve_translated(context);
+    const auto needed = 6 * request_json_bytes_ + 2 * operations * sizeof(qdrant::batched_write);
+    if (const auto room = co_await c.scope.reserve_input(needed); !room) co_return room.error();
+  }
   json_parts parts;
   std::optional<std::vector<ops::write_request>> requests;
   auto decoding = c.db.take_in(c.scope, [&] {

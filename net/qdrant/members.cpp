@@ -1,6 +1,7 @@
 #include "net/qdrant/members.hpp"
 
 #include <algorithm>
+#include <array>
 #include <initializer_list>
 #include <string>
 #include <unordered_map>
@@ -117,7 +118,7 @@ std::vector<member_rule> make_member_rules() {
   };
 }
 
-const member_rule* find_member_rule(std::string_view name) {
+const member_rule* find_folded_rule(std::string_view name) {
   static const auto rules = make_member_rules();
   static const auto by_name = [] {
     std::unordered_map<std::string, const member_rule*> index;
@@ -132,6 +133,19 @@ const member_rule* find_member_rule(std::string_view name) {
   const auto folded = rest::fold_member_name(name);
   const auto found = by_name.find(rest::within_one_edit(folded, "filter") ? "filter" : folded);
   return found == by_name.end() ? nullptr : found->second;
+}
+
+const member_rule* find_member_rule(std::string_view name) {
+  // Nearly every request has only these, and folding a name takes longer than comparing it.
+  static constexpr auto usual = std::to_array<std::string_view>(
+      {"query", "limit", "with_payload", "with_vector", "nearest", "filter", "id", "vector", "payload", "params"});
+  static const auto rules = [] {
+    std::array<const member_rule*, usual.size()> found{};
+    std::ranges::transform(usual, found.begin(), find_folded_rule);
+    return found;
+  }();
+  const auto at = static_cast<std::size_t>(std::ranges::find(usual, name) - usual.begin());
+  return at < usual.size() ? rules[at] : find_folded_rule(name);
 }
 
 /// Clients send such values for options that are not set.

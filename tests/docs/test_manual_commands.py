@@ -17,7 +17,7 @@ from ports import free_port
 
 # The embeddings guide needs an external endpoint; tests/contract/test_embeddings.py covers its requests.
 GUIDES = ["import", "search", "languages", "clients", "qdrant", "qdrant-queries", "qdrant-snapshots", "graphql", "mcp"]
-GUIDES += ["vectorizer", "graph-import"]
+GUIDES += ["vectorizer", "graph-import", "qdrant-documents"]
 
 
 def examples(page):

@@ -48,6 +48,16 @@ reply<void> resolve_documents(write_run& run) {
   co_return result<void>();
 }
 
+/// The entries of a conditional write have no request id. An empty one after them keeps a replay from calling the
+/// provider and being billed again.
+reply<void> record_conditional_embeddings(write_run& run) {
+  if (run.request.condition.always() || run.c.scope.request_key().empty()) co_return result<void>();
+  auto recording = run.commit_one(delete_points_op{}, entry_kind::keyed);
+  const auto done = co_await std::move(recording);
+  if (!done) co_return done.error();
+  co_return result<void>();
+}
+
 reply<void> run_change(write_run& run) {
   auto& request = run.request;
   if (auto* change = std::get_if<point_upsert>(&request.change)) return upsert(run, *change);
@@ -87,6 +97,8 @@ reply<write_result> run_write(context& c, const std::string& collection, write_r
   if (!request.documents.empty())
     if (const auto resolved = co_await resolve_documents(run); !resolved) co_return resolved.error();
   if (const auto done = co_await run_change(run); !done) co_return done.error();
+  if (!run.document_bytes.empty())
+    if (const auto recorded = co_await record_conditional_embeddings(run); !recorded) co_return recorded.error();
   if (has_operation_id(run)) run.out.operation_id = operation_id(c);
   co_return std::move(run.out);
 }

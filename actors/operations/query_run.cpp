@@ -26,7 +26,7 @@ using kind = query_step::kind;
 
 /// The sum of the examples' vectors times `weight`, by index or by position.
 void add_weighted(const std::vector<example>& examples, double weight, std::map<std::uint32_t, double>& sparse, std::vector<double>& dense) {
-  for (const auto& [id, v] : examples) {
+  for (const auto& [id, v, document_text] : examples) {
     work_limit::check();
     dense.resize(v.layout.dimension);
     for (std::size_t i = 0; i < v.values.size(); ++i) (dense.empty() ? sparse[v.indices[i]] : dense[i]) += weight * v.values[i];
@@ -68,7 +68,7 @@ query_step with_idf(query_step step, shard_view::views shards) {
   const auto idf = weighted_by_idf(shards, query_for(step, all));
   constexpr double most = std::numeric_limits<float>::max();
   for (auto* side : {&step.positive, &step.negative})
-    for (auto& [id, v] : *side)
+    for (auto& [id, v, document_text] : *side)
       for (std::size_t i = 0; i < v.indices.size(); ++i) {
         const double weight = idf[static_cast<std::size_t>(std::ranges::lower_bound(all.indices, v.indices[i]) - all.indices.begin())];
         v.values[i] = static_cast<float>(std::clamp(v.values[i] * weight, -most, most));

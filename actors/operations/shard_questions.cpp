@@ -91,7 +91,7 @@ result<query_step> read_step(byte_reader& r, const shard_view& shard) {
     while (step.weights.size() < step.positive.size()) step.weights.push_back(std::bit_cast<double>(r.fixed<std::uint64_t>()));
   step.target = r.left() == 0 ? vector_target{{"", default_layout(shard.measure(), shard.dimension()), {}}} : vector_target{vector_codec::read_space(r), false};
   for (auto* examples : {&step.positive, &step.negative})
-    for (auto& [id, v] : *examples) {
+    for (auto& [id, v, document_text] : *examples) {
       v.layout = step.target.space.layout;
       if (v.layout.kind == vector_kind::sparse) v.indices.resize(v.values.size());
       for (auto& index : v.indices) index = r.fixed<std::uint32_t>();

@@ -52,7 +52,7 @@ reply<void> resolve_documents(write_run& run) {
 /// provider and being billed again.
 reply<void> record_conditional_embeddings(write_run& run) {
   if (run.request.condition.always() || run.c.scope.request_key().empty()) co_return result<void>();
-  auto recording = run.commit_one(delete_points_op{}, entry_kind::keyed);
+  auto recording = run.commit_one(delete_points_op{}, entry_kind::matches);  // the kind that may be empty
   const auto done = co_await std::move(recording);
   if (!done) co_return done.error();
   co_return result<void>();

@@ -52,7 +52,7 @@ ops::reply<void> add_expanded(rest::handler_context& c, fused_run& run) {
   auto request = rest::read_intelligent_search(run.arguments, c.config.limits.search_limit_max);
   if (!request) co_return request.error();
   request->collections.push_back(run.collection);
-  request->each.threshold = request->each.threshold.value_or(0);
+  if (!request->each.threshold) request->each.threshold.emplace(0.0F);
   const auto found = co_await ops::search_expanded(c, *request);
   if (!found) co_return found.error();
   for (const auto& one : found->hits)

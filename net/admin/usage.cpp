@@ -2,6 +2,7 @@
 #include "actors/metering/limits_source.hpp"
 #include "actors/metering/usage_writer.hpp"
 #include "net/admin/handlers.hpp"
+#include "net/admin/usage.hpp"
 #include "net/admin/usage_shapes.hpp"
 
 namespace waggle::rest {
@@ -56,6 +57,14 @@ answer usage_statistics(usage_context& c) {
   }
   w.end_array().end_object().end_object();
   co_return json_response(std::move(out));
+}
+
+ops::reply<quota_sections> current_quotas(usage_route_services services, handler_context& admitted) {
+  usage_context c{admitted, services};
+  const auto account = co_await fresh_account(c);
+  if (!account) co_return account.error();
+  const auto limits = co_await c.limits.find(c.scope.who().tenant());
+  co_return quota_sections_of(limits, *account);
 }
 
 answer usage_quota(usage_context& c) {

@@ -5,6 +5,7 @@
 
 #include "actors/metering/tenant_limits.hpp"
 #include "base/text_out.hpp"
+#include "net/rest/quota_sections.hpp"
 #include "storage/apply/tenant_record.hpp"
 
 namespace waggle::rest {
@@ -19,10 +20,6 @@ void write_tenant_id(json_writer& w, const std::optional<tenant_id>& tenant);
 void write_moment(json_writer& w, std::string_view name, std::int64_t unix_ms);
 /// `period_start` and `period_end` of the UTC month.
 void write_period(json_writer& w, std::int64_t now_unix_ms);
-/// A JSON object for each kind of quota.
-struct quota_sections {
-  std::string storage, vectors, collections, graph, rate_limits;
-};
 quota_sections quota_sections_of(const tenant_limits& limits, const tenant_record& account);
 /// The object of GET /hub/usage/quota.
 void write_quota(json_writer& w, const tenant_id& tenant, const tenant_limits& limits, const tenant_record& account,

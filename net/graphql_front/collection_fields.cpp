@@ -1,10 +1,7 @@
 // The root fields for collections, totals and quotas.
 #include <array>
 
-#include "actors/metering/limits_source.hpp"
-#include "actors/metering/usage_writer.hpp"
 #include "actors/operations/collections.hpp"
-#include "net/admin/usage_shapes.hpp"
 #include "net/graphql_front/root_fields.hpp"
 #include "net/rest/collection_calls.hpp"
 #include "net/rest/node_state.hpp"
@@ -77,12 +74,9 @@ graphql::output quota_value(const quota_sections& sections) {
 }
 
 field_reply quota_field(field_run run) {
-  const auto tenant = run.c.scope.who().tenant();
-  co_await run.services.usage.flush(tenant);
-  const auto account = co_await run.c.db.account(run.c.scope);
-  if (!account) co_return account.error();
-  const auto limits = co_await run.services.limits.find(tenant);
-  co_return quota_value(quota_sections_of(limits, *account));
+  const auto sections = co_await run.services.quotas(run.c);
+  if (!sections) co_return sections.error();
+  co_return quota_value(*sections);
 }
 
 constexpr auto creation_names = std::to_array<input_name>({

@@ -1,11 +1,7 @@
 #pragma once
 // /graphql and /graphiql.
+#include "net/rest/quota_sections.hpp"
 #include "net/rest/routes.hpp"
-
-namespace waggle {
-class limits_source;
-class usage_writer;
-}  // namespace waggle
 
 namespace waggle::rest {
 
@@ -13,8 +9,7 @@ class node_state;
 
 struct graphql_services {
   const node_state& node;
-  limits_source& limits;
-  usage_writer& usage;
+  std::function<ops::reply<quota_sections>(handler_context&)> quotas;
 };
 using graphql_context = context_with<graphql_services>;
 

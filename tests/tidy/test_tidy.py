@@ -67,7 +67,7 @@ DIRECTIONS = {
     "net/vectorizer": [*API, "actors/operations", "net/rest"],
     "net/grpc": ["base", "storage/payload", "actors/operations", "net/http", "net/rest", "net/qdrant"],
     "net/bolt": ["base", "graph_query", "net/http"],
-    "net/mcp": [*API, "actors/metering", "actors/operations", "actors/runtime", "net/rest"],
+    "net/mcp": [*API, "actors/metering", "actors/operations", "actors/runtime", "net/graph", "net/rest"],
     "net/graphql_front": [*API, "graphql", "actors/operations", "net/rest"],
     "net/graph": [*API, "graph_query", "storage/graph", "actors/cypher", "net/bolt", "net/rest"],
     "net/console": ["base", "net/http", "net/rest"],

@@ -18,6 +18,7 @@
 #include "net/admin/damage.hpp"
 #include "net/admin/services.hpp"
 #include "net/admin/upgrade.hpp"
+#include "net/admin/usage.hpp"
 #include "net/bolt/connection.hpp"
 #include "net/console/routes.hpp"
 #include "net/graph/routes.hpp"
@@ -365,7 +366,8 @@ rest::route_table node::routes() {
   table.add(qdrant::snapshot_file_routes, {tenancy_->backups ? &tenancy_->backups->snapshots : nullptr});
   vectorizer::add_routes(table, {config_, state_, metrics_, front_->tenants->slow});
   mcp::add_routes(table, {mcp_, state_.version, usage.ledgers});
-  rest::add_graphql_routes(table, {state_, usage.limits, usage.writer});
+  const rest::usage_route_services metering{usage.limits, usage.writer};
+  rest::add_graphql_routes(table, {state_, std::bind_front(rest::current_quotas, metering)});
   graph_front::add_routes(table, state_.version);
   if (config_.server.console) console::add_routes(table);
   return table;

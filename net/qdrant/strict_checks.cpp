@@ -11,7 +11,7 @@ namespace {
 
 /// Clients look for Qdrant's key words in `cause`.
 failure forbidden_by(std::string_view setting, const std::string& cause, std::string_view help) {
-  auto refused = failure::validation(std::string(strict_mode_member) + "." + std::string(setting), cause);
+  auto refused = failure::validation(std::string("strict_mode_config.").append(setting), cause);
   refused.message =
       cause + ". Help: " + std::string(help) + ". The collection's strict mode sets " + std::string(setting) + ".";
   return refused;

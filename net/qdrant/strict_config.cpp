@@ -45,7 +45,7 @@ constexpr auto strict_settings = std::to_array<strict_setting>({
 bool is_true(const json_value& value) { return value.is_bool() && value.as_bool(); }
 
 result<void> check_setting(const strict_setting& setting, const json_value& value, bool enabled) {
-  const auto field = std::string(strict_mode_member) + "." + std::string(setting.name);
+  const auto field = std::string("strict_mode_config.").append(setting.name);
   std::uint64_t count = 0;
   switch (setting.type) {
     case setting_type::flag:
@@ -83,7 +83,7 @@ result<void> check_strict_mode_config(const json_value& config) {
     if (setting != strict_settings.end()) {
       if (auto fine = check_setting(*setting, value, enabled); !fine) return fine;
     } else if (enabled) {
-      return failure::validation(std::string(strict_mode_member) + "." + std::string(member.key),
+      return failure::validation(std::string("strict_mode_config.").append(member.key),
                                  "is not a known limit; correct its name or set it to null");
     }
   }

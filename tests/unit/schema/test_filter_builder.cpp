@@ -11,8 +11,6 @@
 namespace waggle {
 namespace {
 
-using namespace std::string_view_literals;
-
 constexpr std::array sample_payloads{R"({"n":2,"k":"a\"\t\u001f","t":"café"})", R"({"n":2.0,"k":7,"t":"cafe noir"})",
                                      R"({"n":2.5,"k":"b","x":[null]})", R"({"n":"2","p":[{"a":1,"b":true},{"a":2}]})",
                                      R"({"n":1152921504606846976,"p":[{"a":2,"b":true}]})"};
@@ -48,8 +46,8 @@ std::string accepted(const result<filter>& built) {
 }  // namespace
 
 TEST_CASE("filter builder: each condition and clause") {
-  const std::vector<match_value> values{"b"sv, std::uint64_t{7}};
-  CHECK(accepted(building().match("k", "a\"\t\x1f"sv).build()) == "0");
+  const std::vector<match_value> values{"b", std::uint64_t{7}};
+  CHECK(accepted(building().match("k", "a\"\t\x1f").build()) == "0");
   CHECK(accepted(building().match_any("k", values).build()) == "12");
   CHECK(accepted(building().match_except("k", values).build()) == "0");
   CHECK(accepted(building().range("n", {.gte = 0x1p60, .lte = 0x1p60}).build()) == "4");
@@ -76,7 +74,7 @@ TEST_CASE("filter builder: combined filters keep their indexes and the vector's 
 }
 
 TEST_CASE("filter builder: the dialect of release 0.2 keeps its answers and its text") {
-  const std::vector<match_value> b{"b"sv};
+  const std::vector<match_value> b{"b"};
   for (const auto dialect : {filter_dialect::qdrant_0_2, filter_dialect::qdrant}) {
     const bool old = dialect == filter_dialect::qdrant_0_2;
     CHECK(accepted(building(dialect).match("n", 2L).build()) == (old ? "0" : "01"));
@@ -92,7 +90,7 @@ TEST_CASE("filter builder: the dialect of release 0.2 keeps its answers and its 
 
 TEST_CASE("filter builder: it refuses what no node could read") {
   CHECK_FALSE(building().match("a[", true).has_id({"1"}).build().has_value());
-  CHECK_FALSE(building().match("a", "\xff\""sv).build().has_value());
+  CHECK_FALSE(building().match("a", "\xff\"").build().has_value());
   CHECK_FALSE(building().has_id({""}).build().has_value());
   CHECK_FALSE(building().range("n", {.gt = std::nan("")}).build().has_value());
   CHECK_FALSE(building().min_should(0).build().has_value());

@@ -50,6 +50,7 @@ result<void> normalize_nested(bound_arguments& bound, const rest::request_shape&
 }
 
 result<void> prepare_run(tool_run& run, bound_arguments& bound, rest::ignored_members& ignored) {
+  run.c.scope.ignored() = ignored;  // a statement that turns out to delete must refuse an owner
   if (run.c.body_shape != nullptr)
     if (auto known = normalize_nested(bound, *run.c.body_shape, ignored); !known) return known;
   if (run.called.path.find('{') != std::string_view::npos || !run.arguments["collection"].present()) return {};

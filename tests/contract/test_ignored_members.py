@@ -96,6 +96,8 @@ def test_a_statement_with_an_owner_runs_unless_it_deletes(single):
 
     assert ignored(run("CREATE (:Memory)")) == ["user_id"]
     assert run("MATCH (n:Memory) DELETE n").json()["details"]["field"] == "user_id"
+    fault = Mcp(single.client).fault("execute_cypher", query="MATCH (n:Memory) DELETE n", user_id="bob")
+    assert fault["details"]["field"] == "user_id"
     assert run("MATCH (n:Memory) RETURN count(n)").json()["rows"] == [[1]]
 
 

@@ -112,12 +112,27 @@ text_rows text_rows_of(point_upsert& change) {
   return found;
 }
 
+/// Of the first vector that is given, or 0.
+std::size_t given_dimension(const point_upsert& change) {
+  for (const auto& item : change.items)
+    if (const auto* p = std::get_if<point>(&item)) return p->vector.size();
+  return 0;
+}
+
 /// The model is called only for a request that is valid otherwise.
 reply<void> embed_texts(write_run& run, point_upsert& change) {
   if (!change.creates_collection && !run.reader)
     if (const auto found = co_await run.reopen(); !found) co_return found;
-  const auto config = co_await embedding_config(run.c, run.name);
+  auto config = co_await embedding_config(run.c, run.name);
   if (!config) co_return config.error();
+  // A new collection takes the dimension of the first vector, if its provider can embed the texts in that one.
+  if (const auto given = given_dimension(change);
+      given != 0 && given != config->dimension && given <= limits::dimension_max) {
+    const auto found = co_await run.c.db.open(run.c.scope, run.name, false);
+    if (!found && found.error().code == ec::collection_not_found &&
+        run.c.db.providers().check(config->embedding_provider, given))
+      config->dimension = static_cast<std::uint32_t>(given);
+  }
   if (auto has = check_has_default_vector(*config); !has) co_return has;
   if (auto fits = fit_items(run.request.on_failure, change, &*config); !fits) co_return fits;
   const auto waiting = text_rows_of(change);

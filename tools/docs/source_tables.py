@@ -34,7 +34,7 @@ LOCAL_LIMITS = {
         "answer_bytes_max",
         "feedback_items_max",
         "held_floats_max",
-        "keys_max",
+        "listed_keys_max",
         "matrix_entries_max",
         "mmr_candidates_max",
         "query_examples_max",

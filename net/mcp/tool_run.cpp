@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "base/limits.hpp"
 #include "net/mcp/turn.hpp"
 #include "net/rest/data_request.hpp"
 #include "net/rest/request_shape.hpp"
@@ -66,6 +67,24 @@ tool_reply run_admitted(tool_run run, bound_arguments& bound, rest::ignored_memb
   co_return co_await runner_of(run.called).run(run);
 }
 
+/// A statement can build values that are too deep for a client's JSON parser.
+bool is_nested_too_deeply(std::string_view json) {
+  std::size_t depth = 0;
+  bool in_string = false;
+  for (std::size_t i = 0; i < json.size(); ++i) {
+    if (json[i] == '\\') {
+      ++i;
+    } else if (json[i] == '"') {
+      in_string = !in_string;
+    } else if (!in_string && (json[i] == '[' || json[i] == '{')) {
+      if (++depth > limits::json_depth_max) return true;
+    } else if (!in_string && (json[i] == ']' || json[i] == '}')) {
+      --depth;
+    }
+  }
+  return false;
+}
+
 rest::operation_call call_of(const tool& t, const json_value& arguments) {
   const bool by_vector = !t.vector_path.empty() && !arguments["vector"].missing();
   rest::operation_call call{"mcp", t.method, by_vector ? t.vector_path : t.path};
@@ -89,6 +108,9 @@ boost::asio::awaitable<result<std::string>> run_tool(endpoint_context& c, const 
   };
   auto text = co_await rest::run_operation(c, call, body);
   if (text && nothing_done) co_return *nothing_done;
+  if (text && t.uses_graph && is_nested_too_deeply(*text))
+    co_return failure(ec::query_limit_exceeded,
+                      "The statement ran, but its result is nested too deeply for a tool; return flatter values");
   co_return text;
 }
 

@@ -79,7 +79,7 @@ def test_the_standard_introspection_query_and_its_switch(make_node):
     schema = data(open_node.client(), query)["__schema"]
     types = {type["name"]: type for type in schema["types"]}
     assert schema["queryType"]["name"] == "Query" and schema["subscriptionType"] is None
-    assert {"collections", "collection", "vector", "vectors", "search", "stats", "quota"} == {f["name"] for f in types["Query"]["fields"]}
+    assert {"collections", "collection", "vector", "vectors", "query", "search", "stats", "quota"} == {f["name"] for f in types["Query"]["fields"]}
     limit = next(f for f in types["SearchInput"]["inputFields"] if f["name"] == "limit")
     assert (limit["type"], limit["defaultValue"]) == ({"kind": "SCALAR", "name": "Int", "ofType": None}, "10")
     closed = make_node(settings={"graphql.introspection": "false"}).start().client()

@@ -48,7 +48,7 @@ def test_a_mixed_upsert_is_stored_and_metered_once(client, models):
     assert again | {"time": 0} == first | {"time": 0}
     found, ids = stored(client), first["ids"]
     assert (first["inserted"], first["updated"], ids[:2], ids[4]) == (len(found), 0, ["7", "long"], "both")
-    assert found.pop("7") == found.pop(ids[2]) == (OWN, None)
+    assert found.pop("7") == found.pop(ids[2]) == (OWN, {})
     assert found.pop("both") == (OWN, {"n": 2, "content": LONG})
     contents = [payload["content"] for _, payload in found.values()]
     assert [vector for vector, _ in found.values()] == [embedding(text) for text in contents]

@@ -4,7 +4,7 @@ import pytest
 
 from embedding_server import embedding
 from model_server import ModelServer, providers_setting
-from test_points_that_end import stats
+from test_points_that_end import stats, until
 
 POINTS = "/collections/docs/points"
 LONG = " ".join(f"wört{n}" for n in range(200))
@@ -57,7 +57,9 @@ def test_a_mixed_upsert_is_stored_and_metered_once(client, models):
     used = stats(client)
     assert (used["embedded_texts"], used["embedded_bytes"]) == (len(contents), len("".join(contents).encode()))
     whole = client.ok("GET", "/collections/docs/vectors/long")
-    assert (whole["payload"]["content"], whole["expires_at"]) == (LONG, NEVER)
+    assert whole["payload"]["content"] == LONG
+    client.ok("PUT", POINTS, {"points": [{**point, "expires_at": 1} for point in points[:2]]})
+    until(lambda: [client.get(f"/collections/docs/vectors/{one}").status for one in ids] == [404, 404, 200, 200, 200])
 
 
 def test_texts_replace_each_other_as_on_the_text_route(client):
@@ -79,7 +81,7 @@ def test_texts_replace_each_other_as_on_the_text_route(client):
 def test_a_refused_upsert_stores_and_meters_nothing(client, models):
     fine = {"id": "fine", "text": "bee"}
     for bad in (
-        {"vector": [1, 2]},
+        {"vector": 64 * [0]},
         {"text": ""},
         {"text": 5},
         {"text": 5, "vector": OWN},
@@ -92,6 +94,7 @@ def test_a_refused_upsert_stores_and_meters_nothing(client, models):
         for path in (POINTS, "/collections/new/points"):
             answer = client.post(path, {"points": [fine, bad]})
             assert answer.status == 400 and "(point at index 1)" in answer.json()["message"], (bad, answer)
+    assert client.post(POINTS, {"points": [fine, {"vector": [1, 2]}]}).code == "DIMENSION_MISMATCH"
     assert client.post("/collections/new/points?create=false", {"points": [fine]}).status == 404
     assert (models.calls, client.get("/collections/new").status) == ([], 404)
     assert client.post(POINTS, {"points": [fine] + 60 * [{"vector": OWN}]}).code == "QUOTA_EXCEEDED"

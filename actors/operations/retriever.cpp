@@ -34,8 +34,12 @@ scored_points points_of_hits(std::vector<search_hit>& hits, const query_step& st
     // The distance of two vectors may exceed every float.
     const float distance = std::min(hit.distance, std::numeric_limits<float>::max());
     const float score = distances ? distance : hit.score;
-    if (passes_threshold(step, dialect, score))
-      points.push_back({{std::move(hit.owner), hit.row}, score, std::nullopt, distance});
+    if (!passes_threshold(step, dialect, score)) continue;
+    auto& point = points.emplace_back();
+    point.owner.swap(hit.owner);
+    point.row = hit.row;
+    point.score = score;
+    point.distance = distance;
   }
   // Ties stay in the order by which the shards cut the page.
   if (distances) std::ranges::stable_sort(points, {}, &scored_point::score);

@@ -33,13 +33,14 @@ TOKENIZERS = [
 
 class UnevenRequests(RandomRequests):
     text_matches = ("text", "text_any", "phrase")
+    vocabulary = WORDS
 
     def owner(self):
         one = self.rng.choice(OWNERS)
         return self.rng.choice([str(one), one.hex, str(one).upper()])
 
     def words(self, most):
-        return " ".join(self.rng.choices(WORDS, k=self.rng.randint(1, most)))
+        return " ".join(self.rng.choices(self.vocabulary, k=self.rng.randint(1, most)))
 
     def payload(self):
         rng = self.rng
@@ -93,6 +94,8 @@ def check_reads(api, edge, random):
 def test_answers_agree_with_the_engine(api, tmp_path, seed):
     random = UnevenRequests(seed)
     text = {"type": "text", "phrase_matching": True, **TOKENIZERS[seed % len(TOKENIZERS)]}
+    if text.get("tokenizer") == "multilingual":  # see the test below
+        random.vocabulary = [word for word in WORDS if not word.isdigit()]
     edge = EdgeCollection(tmp_path / "edge", random.dimension)
     api.collection(size=random.dimension, distance="Dot", shard_number=1 + seed % 3)
     with contextlib.closing(edge.shard):
@@ -109,3 +112,17 @@ def test_answers_agree_with_the_engine(api, tmp_path, seed):
             random.stored = [one for one in random.ids if str(one) in stored]
             selective += sum(check_reads(api, edge, random) for _ in range(12))
     assert selective > 48
+
+
+def test_the_multilingual_tokenizer_keeps_the_numbers_that_the_engine_loses(api, tmp_path):
+    schema = {"type": "text", "tokenizer": "multilingual"}
+    points = [{"id": year, "vector": [1.0, 0.0], "payload": {"title": f"report {year}"}} for year in (2023, 2024)]
+    accept = {"must": [{"key": "title", "match": {"text": "report 2024"}}]}
+    api.collection()
+    api.ok("PUT", "/collections/docs/index", {"field_name": "title", "field_schema": schema})
+    api.ok("PUT", POINTS, {"points": points})
+    edge = EdgeCollection(tmp_path / "edge", 2)
+    with contextlib.closing(edge.shard):
+        edge.index("title", schema)
+        edge.write({"upsert": {"points": points}})
+        assert (list(payloads(api, accept)), list(edge.payloads(accept))) == (["2024"], ["2023", "2024"])

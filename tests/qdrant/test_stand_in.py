@@ -12,9 +12,9 @@ from qdrant_routes import Qdrant
 KEY = "the team's own key"
 
 
-def on_free_ports(**more):
+def on_free_ports(key=KEY, **more):
     listeners = {name: f"127.0.0.1:{free_port()}" for name in ("qdrant.listen", "qdrant.grpc_listen")}
-    return {"qdrant.api_key": KEY, **listeners, **more}
+    return {"settings": listeners | more, "environment": {"WAGGLE_QDRANT__API_KEY": key}}
 
 
 @pytest.mark.filterwarnings("ignore:Api key is used with an insecure connection")
@@ -42,7 +42,7 @@ def test_clients_keep_their_ports_and_key(make_node):
 
 
 def test_qdrants_request_sizes_are_admitted(make_node):
-    node = make_node(on_free_ports()).start()
+    node = make_node(**on_free_ports()).start()
     api = Qdrant(node.client(headers={"api-key": KEY}))
     api.collection()
     large = {"blob": "x" * (8 << 20)}
@@ -54,7 +54,7 @@ def test_qdrants_request_sizes_are_admitted(make_node):
 
 
 def test_the_key_has_the_data_but_not_the_accounts(make_node):
-    client = make_node(on_free_ports(**{"limits.max_batch": 1})).start().client(headers={"api-key": KEY})
+    client = make_node(**on_free_ports(**{"limits.max_batch": 1})).start().client(headers={"api-key": KEY})
     api = Qdrant(client)
     api.collection()
     api.refused("PUT", "/collections/docs/points", {"batch": {"ids": [1, 2], "vectors": [[1, 0], [0, 1]]}})
@@ -67,7 +67,7 @@ def test_the_key_has_the_data_but_not_the_accounts(make_node):
 
 @pytest.mark.parametrize("known, status", [(False, 429), (True, 200)])
 def test_a_blocked_address_gets_in_only_if_it_had_the_key_before(make_node, known, status):
-    client = make_node(on_free_ports()).start().client()
+    client = make_node(**on_free_ports()).start().client()
 
     def attempt(key):
         return client.get("/qdrant/collections", headers={"api-key": key}).status
@@ -82,9 +82,9 @@ def test_a_blocked_address_gets_in_only_if_it_had_the_key_before(make_node, know
     [
         ({"auth.enabled": "false"}, "contradicts"),
         ({"cluster.enabled": "true", "cluster.trust": "local"}, "multi-tenant"),
-        ({"qdrant.api_key": "short"}, "8"),
+        ({"key": "short"}, "8"),
     ],
 )
 def test_unsafe_settings_stop_the_node(make_node, settings, reason):
-    with pytest.raises(NodeFailed, match=f"qdrant.api_key: .*{reason}"):
-        make_node(on_free_ports(**settings)).start()
+    with pytest.raises(NodeFailed, match=f"(?i)api_key: .*{reason}"):
+        make_node(**on_free_ports(**settings)).start()

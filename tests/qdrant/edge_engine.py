@@ -2,6 +2,7 @@
 
 import functools
 import importlib
+import itertools
 import sys
 
 from python_clients import installed
@@ -60,7 +61,9 @@ def condition(given):
         return getattr(e, camel(name) + "Condition")(given[name]["key"])
     clauses = {name: [condition(one) for one in listed] for name, listed in given.items() if name != "min_should"}
     if some := given.get("min_should"):
-        clauses["min_should"] = e.MinShould([condition(one) for one in some["conditions"]], some["min_count"])
+        # Spelled out, because the engine's own `min_should` matches too much if an indexed condition is repeated.
+        subsets = itertools.combinations(some["conditions"], some["min_count"])
+        clauses.setdefault("must", []).append(condition({"should": [{"must": subset} for subset in subsets]}))
     return e.Filter(**clauses)
 
 

@@ -11,7 +11,8 @@ from random_requests import ID_COUNT, RandomRequests
 
 POINTS = "/collections/docs/points"
 OWNERS = [uuid.UUID(int=0xABCDEF << n) for n in (8, 50, 100)]
-WORDS = "café Cafe crème Übung ubung educación Việt the of bees bee dancing dances honey-comb comb, x 2024 Мёд".split()
+ACCENTED = ["café", "Cafe", "crème", "Übung", "ubung", "educación", "Việt"]
+WORDS = [*ACCENTED, "the", "of", "bees", "bee", "dancing", "dances", "honey-comb", "comb,", "x", "2024", "Мёд"]
 INDEXES = {
     **dict.fromkeys(("colour", "tags", "parts[].kind", "label"), "keyword"),
     **dict.fromkeys(("count", "parts[].size", "year"), "integer"),

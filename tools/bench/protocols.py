@@ -108,7 +108,7 @@ def all_series(
     def read_ids(reply: bytes) -> list[int]:
         return [hit.id.num for hit in grpc_calls.METHODS[QUERY].response(reply).result]
 
-    yield "gRPC", Series(lambda message: channel.call(QUERY, message).message, messages, read_ids)
+    yield "gRPC", Series(grpc_calls.repeater(channel, QUERY), messages, read_ids)
 
 
 @contextlib.contextmanager

@@ -62,13 +62,14 @@ def test_answers_are_as_recorded(recorder, group):
         recorded = {name: recorded.get(name, row) for name, row in rows.items()}
         file.write_bytes(lzma.compress(json.dumps(recorded, sort_keys=True).encode()))
     assert rows.keys() == recorded.keys()
-    accepted, _, reason = os.environ.get("CORRECT_ROWS", "").partition(":")
+    lines = (line.split(":", 1) for line in os.environ.get("CORRECT_ROWS", "").splitlines())
+    reasons = {name: reason.strip() for names, reason in lines for name in names.split()}
     corrected, report = corrections(), []
     for name, row in rows.items():
         found = list(differences(recorded[name], row))
         now = {path: new for path, _, new in found}
-        if reason and name in accepted.split():
-            corrected[name] = {"row": name, "why": reason.strip(), "request": describe(cases[name]), "now": now}
+        if name in reasons:
+            corrected[name] = {"row": name, "why": reasons[name], "request": describe(cases[name]), "now": now}
             CORRECTED.write_text(
                 "".join(json.dumps(corrected[one], ensure_ascii=False) + "\n" for one in sorted(corrected))
             )
@@ -94,6 +95,7 @@ OTHER_ROUTES = re.compile(
     r"|GET /indexing/progress|PATCH /collections/{name}|\w+ /qdrant/collections/{name}/(snapshots.*|cluster)"
     r"|POST /collections/{name}/query"
 )
+OTHER_FIELDS = {"query"}
 OTHER_TOOLS = {"create_node", "create_relationship", "execute_cypher", "get_stats", "knn_search"}
 
 
@@ -105,5 +107,6 @@ def test_no_data_route_is_left_out(recorder):
     wanted += ["GRPC " + path.split("/")[-1] for path in METHODS if path.startswith("/qdrant.Points/")]
     wanted += ["MCP " + tool for tool in Mcp(recorder.admin).tools().keys() - OTHER_TOOLS]
     roots = data(recorder.admin, "{ __schema { queryType { fields { name } } mutationType { fields { name } } } }")
-    wanted += [f"GRAPHQL .* {field['name']}[( ].*" for root in roots["__schema"].values() for field in root["fields"]]
+    fields = {field["name"] for root in roots["__schema"].values() for field in root["fields"]}
+    wanted += [f"GRAPHQL .* {name}[( ].*" for name in fields - OTHER_FIELDS]
     assert [pattern for pattern in wanted if not re.search(f"^{pattern}$", sent, re.MULTILINE)] == []

@@ -88,15 +88,19 @@ void write_json_value(message_writer& to, const json_value& value) {
   });
 }
 
-void write_order_value(message_writer& to, const json_value& value) {
-  if (std::int64_t integer = 0; value.get_int64(integer)) return to.integer(1, static_cast<std::uint64_t>(integer));
-  to.real(2, value.as_double());
+void write_order_value(message_writer& to, std::string_view number) {
+  std::int64_t integer = 0;
+  const auto [end, error] = std::from_chars(number.begin(), number.end(), integer);
+  if (error == std::errc() && end == number.end()) return to.integer(1, static_cast<std::uint64_t>(integer));
+  double real = 0;
+  std::from_chars(number.begin(), number.end(), real);
+  to.real(2, real);
 }
 
 void write_group_id(message_writer& to, const json_value& value) {
   if (std::uint64_t natural = 0; value.get_uint64(natural)) return to.integer(1, natural);
   if (std::int64_t integer = 0; value.get_int64(integer)) return to.integer(2, static_cast<std::uint64_t>(integer));
-  to.bytes(3, value.as_string());
+  if (value.is_string()) to.bytes(3, value.as_string());
 }
 
 /// A FacetValue, unless it is a number that has none.
@@ -196,7 +200,7 @@ std::size_t protobuf_results::write_point(message_writer& to, const row_fields& 
     bytes += write_payload(to, ops::select_payload(row.payload, form.show.payload));
   if (form.show.vector) to.nested(scored ? 6 : 4, [&] { bytes += write_vectors(to, row, form); });
   if (order_value) {
-    to.nested(scored ? 8 : 6, [&] { write_order_value(to, parse(*order_value)); });
+    to.nested(scored ? 8 : 6, [&] { write_order_value(to, *order_value); });
     bytes += bytes_in(R"(,"order_value":)") + order_value->size();
   }
   // A payload of small numbers takes several times the bytes of its JSON, for which the read has reserved.

@@ -100,10 +100,7 @@ result<decoded_statement> decode_statement(graph_context& c) {
 }
 
 ops::class_check class_check_of(graph_context& c) {
-  return [&c](char permission_class) {
-    auto raised = c.routes.raise_class(c, permission_class);
-    return raised && permission_class == 'D' ? c.scope.ignored().check_delete() : raised;
-  };
+  return [&c](char permission_class) { return c.routes.raise_class(c, permission_class); };
 }
 
 enum class statement_in : std::uint8_t { own_transaction, new_transaction, open_transaction };

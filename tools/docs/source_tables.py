@@ -28,7 +28,8 @@ INTERNAL_LIMITS = {
 # Limits that are defined next to the code that enforces them, by folder. An API's limit may be in the operations.
 LOCAL_LIMITS = {
     "subprojects/graphql": ["document_bytes_max"],
-    "net/mcp": ["answer_bytes_max", "batch_messages_max", "body_bytes_max"],
+    "net/graph": ["tool_result_bytes_max"],
+    "net/mcp": ["batch_messages_max", "body_bytes_max"],
     "net/qdrant": [
         "actions_max",
         "answer_bytes_max",

@@ -90,5 +90,5 @@ if "results" not in answer:
 show_semantic_searches() {
   show_search "$1" '"text": "insect that makes honey", "mode": "semantic"'
   show_search "$1" '"text": "doctor who treats kids", "mode": "semantic"'
-  show_search "$1" '"text": "insect that makes honey", "rerank": true'
+  show_search "$1" '"text": "insect that makes honey", "mode": "semantic", "rerank": true'
 }

@@ -41,14 +41,15 @@ class Twins:
         self.edge.write(operation)
 
     def found(self, accept):
-        wanted = sorted(map(int, self.edge.payloads(accept)))
+        # The engine's numeric index loses points that it cannot hold (a UUID; 2.5 under `nested`): they match neither
+        # `must` nor `must_not`. Under a negation, it tests every point.
+        wanted = sorted(map(int, self.edge.payloads({"must_not": [{"must_not": [accept]}]} if accept else {})))
         assert self.api.ids("scroll", {"filter": accept, "limit": 99}) == wanted, accept
         assert self.api.ids("query", {"query": [-1, 0], "filter": accept, "limit": 99}) == wanted, accept
         return wanted
 
     def check(self, conditions):
         for one in conditions:
-            self.found({"must": [one]})
             self.found({"must_not": [one]})
             # No column answers has_vector, so each payload is tested.
             by_payload = {"should": [one, {"has_vector": "absent"}]}

@@ -73,6 +73,9 @@ std::string order_text(long double value) {
     append_number(out, static_cast<std::int64_t>(value));
   else
     append_number(out, static_cast<double>(value));
+  // Beyond 64 bits, bare digits are no number to a JSON parser that tells integers from floats.
+  const auto shown = static_cast<double>(value);
+  if ((shown >= 0x1p64 || shown < -0x1p63) && out.find('e') == std::string::npos) out += ".0";
   return out;
 }
 

@@ -44,18 +44,29 @@ def filters():
 
 BOTH = [m.Prefetch(query=NEAREST), m.Prefetch(query=m.NearestQuery(nearest=SPARSE), using="words")]
 READS = [
-    *(("Scroll", {"filter": fields(ToGrpc.convert_filter(one)), "limit": 20, "with_payload": {"enable": False}}) for one in filters()),
+    *(
+        ("Scroll", {"filter": fields(ToGrpc.convert_filter(one)), "limit": 20, "with_payload": {"enable": False}})
+        for one in filters()
+    ),
     *(("Scroll", {"limit": limit, **WHOLE}) for limit in (1, 13, 14, 20)),
     ("Scroll", {"order_by": {"key": "a"}, "with_vectors": {"include": {"names": []}}}),
     ("Get", {"ids": [{"num": 0}, {"uuid": UUID.upper()}, {"num": 99}], **WHOLE}),
     ("Get", {}),
     ("Count", {}),
     *(("Facet", {"key": key, "limit": 20}) for key in ("a", "none")),
-    *(("QueryGroups", {**query(query=NEAREST)[1], "group_by": key, "with_lookup": {"collection": "docs"}}) for key in ("a", "none")),
+    *(
+        ("QueryGroups", {**query(query=NEAREST)[1], "group_by": key, "with_lookup": {"collection": "docs"}})
+        for key in ("a", "none")
+    ),
     ("QueryBatch", {"query_points": [query(query=NEAREST, offset=offset)[1] for offset in (0, 99)]}),
     ("SearchBatch", {"search_points": [{"vector": NEAR, "limit": 2, **WHOLE}]}),
     ("SearchBatch", {}),
-    query(query=NEAREST, with_payload=["a", "text"], with_vector=[""], params=m.SearchParams(hnsw_ef=8, indexed_only=False)),
+    query(
+        query=NEAREST,
+        with_payload=["a", "text"],
+        with_vector=[""],
+        params=m.SearchParams(hnsw_ef=8, indexed_only=False),
+    ),
     query(query=m.NearestQuery(nearest=MULTI), using="tokens", with_payload=True, with_vector=True),
     query(query=m.NearestQuery(nearest=NEAR, mmr=m.Mmr(diversity=0.7))),
     query(query=m.DiscoverQuery(discover=m.DiscoverInput(target=2, context=[PAIR]))),
@@ -77,14 +88,18 @@ class Tenant:
             named = {"words": {"indices": [1, 300], "values": [n, 0.5]}, "tokens": [[3, 4], [n, 1]]}
             # Lengths of one, two and three bytes.
             payload = {**PAYLOAD, "a": value, "long": (110 + 2 * n) * "x" if n else 70_000 * "é"}
-            points.append({"id": name, "vector": {"": [n, 3, 0, 4], **({} if n % 3 == 2 else named)}, "payload": payload})
+            points.append(
+                {"id": name, "vector": {"": [n, 3, 0, 4], **({} if n % 3 == 2 else named)}, "payload": payload}
+            )
         self.rest.ok("PUT", "/qdrant/collections/docs/points", {"points": [*points, {"id": 50, "vector": {}}]})
 
     def call(self, method, request, translated, **headers):
         """The response without its time, and the metered bytes without those of the time."""
         path, before = POINTS + method, self.rest.get("/hub/usage/statistics")
         message = request if isinstance(request, bytes) else serialized(path, {"collection_name": "docs", **request})
-        reply = self.connection.call(path, message, headers | ({"x-waggle-request-id": str(uuid.uuid4())} if translated else {}))
+        reply = self.connection.call(
+            path, message, headers | ({"x-waggle-request-id": str(uuid.uuid4())} if translated else {})
+        )
         assert reply.status == OK, (request, reply.error)
         response, after = METHODS[path].response(reply.message), self.rest.ok("GET", "/hub/usage/statistics")
         sent, received = (after["stats"][name] - before.json()["stats"][name] for name in ("bytes_in", "bytes_out"))
@@ -105,7 +120,9 @@ def tenant(tmp_path_factory):
 
 
 def test_point_methods_need_no_translation(translate):
-    reads = [(POINTS + method, serialized(POINTS + method, {"collection_name": "docs", **one})) for method, one in READS]
+    reads = [
+        (POINTS + method, serialized(POINTS + method, {"collection_name": "docs", **one})) for method, one in READS
+    ]
     for path, message in [*((path, example(path)) for path in TYPED), *reads]:
         found = json.loads(translate("decode", path, message.hex()))
         assert found["typed"] and found["bytes"] == len(found["body"].encode()), (path, found)
@@ -122,7 +139,9 @@ def test_reads_have_the_same_messages_and_metered_bytes(tenant):
 
 
 def test_a_payload_is_stored_as_the_same_text(tenant):
-    point = ToGrpc.convert_point_struct(m.PointStruct(id=1, vector=NEAR, payload={**PAYLOAD, "zero": -0.0, "tab": "\t\x1f"}))
+    point = ToGrpc.convert_point_struct(
+        m.PointStruct(id=1, vector=NEAR, payload={**PAYLOAD, "zero": -0.0, "tab": "\t\x1f"})
+    )
     repeated_key = messages.PointStruct(payload={"whole": messages.Value(integer_value=7)}).SerializeToString()
     for more, whole in ((b"", "3.0"), (repeated_key, "7")):
         one, stored = point.SerializeToString() + more, []

@@ -3,6 +3,7 @@
 import collections
 import contextlib
 import hashlib
+import itertools
 import json
 import re
 
@@ -87,6 +88,7 @@ class Recorder:
             seeded_data.create(self.admin, name)
 
     def record(self, group):
+        self.last_usage = None
         rows = {name: self.run(name, case) for name, case in cases_of(group).items()}
         # The log is written in order, and a change is in it before it is answered.
         self.admin.ok("DELETE", "/qdrant/collections/absent")
@@ -102,9 +104,11 @@ class Recorder:
                 seeded_data.create(self.admin, collection)
         headers = {"x-correlation-id": name, **({"x-waggle-request-id": name} if case.twice else {})}
         send = self.call_grpc if case.verb == "GRPC" else self.call_http
-        before = self.usage()
+        before = self.usage() if case.writes or not self.last_usage else self.last_usage
         answers, sizes = zip(*(send(case, headers) for _ in range(1 + case.twice)), strict=True)
-        used = {key: value - before[key] for key, value in self.usage().items() if value != before[key]}
+        after = self.usage()
+        self.last_usage = None if case.writes else after
+        used = {key: value - before[key] for key, value in after.items() if value != before[key]}
         if case.verb != "GRPC" and used.get("bytes_out") == sum(sizes):
             used["bytes_out"] = "the response"
         return stable(
@@ -112,6 +116,11 @@ class Recorder:
         )
 
     def usage(self):
+        """A single reading lacks the counts that the node is just writing down, as it does once a second."""
+        readings = (self.read_usage() for _ in range(20))
+        return next(one for one, other in itertools.pairwise(readings) if one == other)
+
+    def read_usage(self):
         """Without what asking for it has used."""
         response = self.admin.get("/hub/usage/statistics")
         stats = response.json()["stats"]

@@ -183,7 +183,7 @@ class GraphqlSchema:
         values: dict[str, Any] = {}
         for one in declared:
             name, named = one["name"], self.named(one["type"])
-            if named["inputFields"]:
+            if named["inputFields"] and one["type"]["kind"] == "NON_NULL":
                 inner = self.inputs(named["inputFields"])
                 values[name] = [inner] if "[" in self.notation(one["type"]) else inner
             elif one["type"]["kind"] == "NON_NULL" or name in ("limit", "vector", "includeVectors"):

@@ -216,6 +216,9 @@ class group_search {
     return query_.shows_distances(options_.dialect) ? a.score < b.score : a.score > b.score;
   }
 
+  /// Qdrant groups only by strings and integers.
+  bool groups_any_scalar() const { return options_.dialect == query_dialect::native; }
+
   void forget_groups() {
     groups_.clear();
     places_.clear();
@@ -243,16 +246,21 @@ class group_search {
         values.emplace_back(small);
       else if (std::uint64_t large = 0; id->get_uint64(large))
         values.emplace_back(large);
-      else
+      else if (id->is_bool())
+        values.emplace_back(id->as_bool());
+      else if (id->is_string())
         values.emplace_back(std::string_view(texts.emplace_back(id->as_string())));
+      else if (match == "any")
+        return;  // a list of values cannot hold a float
     }
     filter_builder both(user_filter_.context());
     if (match == "except" && wanted_.or_own_id) {
       both.must_not().match_any(wanted_.key_text, values).must();
     } else if (match == "except") {
-      // No group has this value. A list of one type would be read through an index of that type, which hides others.
+      // A list of one type would be read through an index of that type, which hides others.
       values.emplace_back(true);
-      both.match_except(wanted_.key_text, values);
+      if (groups_any_scalar() && !places_.contains("true")) both.should().match(wanted_.key_text, match_value(true));
+      both.match_except(wanted_.key_text, values).must();
     } else {
       both.match_any(wanted_.key_text, values);
     }
@@ -279,7 +287,9 @@ class group_search {
     const auto root = parser_.parse(point.row.payload);
     if (!root) return;
     const auto add = [this](const json_value& value) {
-      if (value.is_string() || value.is_integer()) values_.push_back(value.to_text());
+      const bool is_other_scalar = value.is_bool() || value.is_number();
+      if (value.is_string() || value.is_integer() || (is_other_scalar && groups_any_scalar()))
+        values_.push_back(value.to_text());
     };
     wanted_.key.any(*root, [&](const json_value& value) {
       add(value);
@@ -315,7 +325,7 @@ result<std::vector<point_group>> find_groups(shard_view::views shards, query_ste
 std::vector<point_group> group_points(const scored_points& points, const grouping& wanted, std::size_t limit) {
   query_step page;
   page.limit = limit;
-  return group_search({}, std::move(page), wanted, 0, {}).group(points);
+  return group_search({}, std::move(page), wanted, 0, {.dialect = query_dialect::native}).group(points);
 }
 
 }  // namespace waggle::ops

@@ -46,6 +46,24 @@ result<void> cover_groups(scored_points& best, shard_view::views shards, const q
   return {};
 }
 
+/// More candidates for a later page would reorder the earlier ones. So a page may be short only if it is the last.
+result<void> check_page_of_groups(const scored_points& candidates, shard_view::views shards, const query_request& plan,
+                                  const run_options& options) {
+  if (plan.offset == 0 || candidates.size() < plan.candidates) return {};
+  auto heads = *plan.groups;
+  heads.size = 1;
+  const auto end = plan.offset + plan.root.limit, present = group_points(candidates, heads, end).size();
+  if (present == end) return {};
+  auto further = plan.root;
+  further.limit = std::max(present, plan.offset) + 1;
+  const auto groups = find_groups(shards, further, heads, 0, options);
+  if (!groups) return groups.error();
+  if (groups->size() < further.limit) return {};
+  return failure::validation("offset", "reaches beyond the " + std::to_string(present) + " groups of the " +
+                                           std::to_string(plan.candidates) + " candidates; start at 0 with a larger " +
+                                           (plan.rerank ? "`limit` or `rerank.candidates`" : "`limit`"));
+}
+
 result<scored_points> find_candidates(query_run& run, const query_request& plan) {
   auto step = plan.root;
   step.limit = plan.candidates;
@@ -64,8 +82,10 @@ result<query_result> find_points(shard_view::views shards, const query_request& 
   query_run run(shards, options);
   auto points = plan.reorders() ? find_candidates(run, plan) : run.page(plan.root, plan.offset);
   if (!points) return points.error();
-  if (plan.groups)
+  if (plan.groups) {
     if (const auto covered = cover_groups(*points, shards, plan, options); !covered) return covered.error();
+    if (const auto whole = check_page_of_groups(*points, shards, plan, options); !whole) return whole.error();
+  }
   return query_result{std::move(*points), {}, std::move(run.explain())};
 }
 

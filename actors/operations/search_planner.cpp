@@ -148,6 +148,8 @@ class search_planner {
     step.prefetch.resize(2);
     auto &near = step.prefetch.front(), &words = step.prefetch.back();
     near.accept = words.accept = step.accept;
+    // Fused scores depend on the page. Only the compatibility routes, whose vector side may be word hashes, bound them.
+    if (request_.needs_model) near.threshold.swap(step.threshold);
     near.limit = options.dense_k;
     words.limit = options.sparse_k;
     const auto planned = semantic_step(near);

@@ -1,13 +1,17 @@
 // The upsert of vectors and texts: name and cut, embed, open or create, fit, commit.
 #include <algorithm>
+#include <cmath>
 
 #include "actors/operations/chunked_texts.hpp"
+#include "actors/operations/point_reads.hpp"
 #include "actors/operations/uuid_ids.hpp"
 #include "actors/operations/write_run.hpp"
 #include "base/uuid.hpp"
 #include "storage/apply/records.hpp"
 #include "storage/json/point_request.hpp"
+#include "storage/payload/payload.hpp"
 #include "storage/text/chunking.hpp"
+#include "storage/text/embedding.hpp"
 
 namespace waggle::ops {
 namespace {
@@ -119,6 +123,59 @@ std::size_t given_dimension(const point_upsert& change) {
   return 0;
 }
 
+bool has_word_hashes(const point& stored) {
+  constexpr float rounding_max = 1e-3F;  // of float16
+  const auto content = text_content(stored.payload);
+  if (!content || !*content) return false;
+  std::vector<float> hashes(stored.vector.size());
+  bm25_embedding(**content, hashes);
+  return std::ranges::equal(hashes, stored.vector, [](float a, float b) { return std::abs(a - b) <= rounding_max; });
+}
+
+/// One point with word hashes decides, because an edit may have changed the content of the others.
+bool has_only_client_vectors(const point_page& sample) {
+  bool has_vectors = false;
+  for (const auto& one : sample.points) {
+    if (one.data.vector.empty()) continue;
+    if (has_word_hashes(one.data)) return false;
+    has_vectors = true;
+  }
+  return has_vectors;
+}
+
+bool has_client_vector(const upsert_item& item) {
+  const auto* p = std::get_if<point>(&item);
+  return p != nullptr && !p->vector.empty();
+}
+
+failure text_needs_vector(const point_upsert& change) {
+  const auto text =
+      std::ranges::find_if(change.items, [](const auto& item) { return std::holds_alternative<text_item>(item); });
+  auto why = failure::validation("vector",
+                                 "is required beside `text`: other points have vectors of your own, and the collection "
+                                 "has no embedding model to make a comparable one");
+  return rest::about_point(std::move(why), static_cast<std::size_t>(text - change.items.begin()), change.items.size());
+}
+
+/// Word hashes would rank at random among a client's vectors. No setting says which of the two a collection holds, so
+/// its first points tell.
+reply<void> check_takes_word_hashes(write_run& run, const point_upsert& change) {
+  constexpr std::size_t sample_points = 8, sample_bytes = 256U << 10;
+  if (std::ranges::any_of(change.items, has_client_vector)) co_return text_needs_vector(change);
+  const auto reader = co_await run.c.db.open(run.c.scope, run.name, false);
+  if (!reader && reader.error().code == ec::collection_not_found) co_return result<void>();
+  if (!reader) co_return reader.error();
+  const std::optional<filter> all;
+  const std::string from_start;
+  const auto sample = co_await list_points(run.c, **reader, all, sample_points, 0, from_start, sample_bytes, false);
+  if (!sample) co_return sample.error();
+  auto comparing = run.c.db.compute(run.c.scope, [&]() -> result<void> {
+    if (has_only_client_vectors(*sample)) return text_needs_vector(change);
+    return {};
+  });
+  co_return co_await std::move(comparing);
+}
+
 /// The model is called only for a request that is valid otherwise.
 reply<void> embed_texts(write_run& run, point_upsert& change) {
   if (!change.creates_collection && !run.reader)
@@ -135,6 +192,9 @@ reply<void> embed_texts(write_run& run, point_upsert& change) {
   }
   if (auto has = check_has_default_vector(*config); !has) co_return has;
   if (auto fits = fit_items(run.request.on_failure, change, &*config); !fits) co_return fits;
+  // The routes that take only texts, and so need no collection, hash them into any collection, as released.
+  if (change.needs_collection && config->embedding_provider == "bm25")
+    if (const auto takes = co_await check_takes_word_hashes(run, change); !takes) co_return takes;
   const auto waiting = text_rows_of(change);
   const auto vector_bytes = waiting.points.size() * config->dimension * sizeof(float);
   if (vector_bytes > limits::log_entry_bytes_max)

@@ -12,6 +12,7 @@
 #include "net/rest/point_pages.hpp"
 #include "net/rest/point_writes.hpp"
 #include "net/rest/search_decoders.hpp"
+#include "storage/json/point_request.hpp"
 #include "storage/json/vector_request.hpp"
 
 namespace waggle::mcp {
@@ -72,7 +73,23 @@ tool_reply core_create_collection(tool_run& run) {
   co_return out.take();
 }
 
+/// The route's own error names `embedding`, which this tool does not offer.
+result<void> check_text_or_vector(const json_value& points) {
+  std::size_t index = 0;
+  for (const auto element : points.as_array()) {
+    end_slice_if_over();
+    const json_value one(element);
+    if (one.is_object() &&
+        rest::decoder(one).member({"text", "vector", "embedding", "data", "named_vectors"}).missing())
+      return rest::about_point(failure::validation("points", "each needs a `text` or a `vector`"), index,
+                               points.size());
+    ++index;
+  }
+  return {};
+}
+
 tool_reply core_upsert_points(tool_run& run) {
+  if (const auto valid = check_text_or_vector(run.arguments["points"]); !valid) co_return valid.error();
   // A mistyped name must not become a new collection, least of all one without a model.
   if (const auto there = co_await run.c.db.open(run.c.scope, run.collection, false); !there) co_return there.error();
   const auto done = co_await rest::write_points(run.c, rest::write_form::points, run.collection, run.arguments);
@@ -84,6 +101,10 @@ tool_reply core_upsert_points(tool_run& run) {
   co_return out.take();
 }
 
+std::string deletion_error(const ops::batch_item& item) {
+  return item.code == ec::vector_not_found ? "Point '" + item.id + "' not found" : item.error;
+}
+
 std::string deletion_report(tool_run& run, const ops::write_result& done) {
   result_writer out;
   auto& w = out.json().key("errors").begin_array();
@@ -93,11 +114,11 @@ std::string deletion_report(tool_run& run, const ops::write_result& done) {
     if (item.code == ec::ok) {
       ++deleted;
     } else {
-      w.value(item.error);
+      w.value(deletion_error(item));
     }
   }
   w.end_array().member("deleted", deleted);
-  if (deleted == 0) run.nothing_done = failure(done.items.at(0).code, done.items.at(0).error);
+  if (deleted == 0) run.nothing_done = failure(done.items.at(0).code, deletion_error(done.items.at(0)));
   return out.take();
 }
 
@@ -121,7 +142,9 @@ std::string query_report(const ops::search_result& found, const ops::search_requ
   });
   w.end_array().member("mode", ops::name_of(found.mode));
   if (found.size() == 0 && found.mode == ops::search_mode::keyword)
-    w.member("note", "Only words were matched, not meaning; try other words, or list_points");
+    w.member("note",
+             "Only words were matched, not meaning, and only in payload.content, where a point's `text` is stored; "
+             "try other words, or list_points");
   return out.take();
 }
 

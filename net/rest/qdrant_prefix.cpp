@@ -18,7 +18,11 @@ result<void> check_qdrant_prefix(const route_table& table, const http_request& r
   auto prefixed = request.segments;
   prefixed.insert(prefixed.begin(), "qdrant");
   if (table.match(request.method, prefixed).found == nullptr) return {};
-  return failure(ec::route_not_found, "Qdrant's API is under /qdrant; add that to the URL, or set qdrant.listen");
+  std::string advice = "Qdrant's API is under /qdrant; add that to the URL, or set qdrant.listen";
+  if (request.method == "GET" && request.segments.size() == 4 && request.segments[2] == "points" &&
+      !is_qdrant_client(request))
+    advice += ". The native API reads a point with GET /collections/{name}/vectors/{id}";
+  return failure(ec::route_not_found, advice);
 }
 
 }  // namespace waggle::rest

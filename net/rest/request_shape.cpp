@@ -64,6 +64,8 @@ failure unsupported_member(std::string_view name, const member_meaning& meaning)
 }
 
 failure misspelled_member(std::string_view name, const declared_member& meant) {
+  if (name == "mode" && meant.names.front() == "model")
+    return failure::validation(name, "is unknown; did you mean 'model'? POST /collections/{name}/query takes a mode");
   return failure::validation(name, "is unknown; did you mean '" + meant.names.front() + "'?");
 }
 
@@ -97,6 +99,8 @@ std::string_view advice_on_ignored(const member_path& path, const request_shape&
   if (meant == "metric" || meant == "dimension") return meaning->remedy;
   if ((meant == "query" || meant == "text") && shape.permission == 'R' && find_declared(shape, "vector") != nullptr)
     return "POST /collections/{name}/query takes text beside vector";
+  if ((meant == "mode" || meant == "diversity") && shape.permission == 'R' && find_declared(shape, "filter") != nullptr)
+    return "POST /collections/{name}/query takes it";
   return "this route does not read it";
 }
 

@@ -37,13 +37,37 @@ bool is_to_embed(const json_value& item) {
   return named.missing() || (named.is_object() && named.size() == 0 && has_text(item));
 }
 
+void check_same_content(decoder& fields, const json_value& payload, std::string_view text) {
+  const auto content = payload["content"];
+  if (!content.missing() && !(content.is_string() && content.as_string() == text))
+    fields.refuse("text", "differs from payload.content; send one of them");
+}
+
+/// A stored text has payload keys of its own, which must not displace a value of the client.
+result<void> protect_payload(const json_value& json, ops::text_item& item) {
+  decoder fields(json);
+  const auto payload = fields.member({"metadata", "payload"});
+  check_same_content(fields, payload, item.text);
+  const auto reserve = [&](const std::string& key) {
+    if (item.auto_chunk && item.text.size() > item.chunk_size && !payload[key].missing())
+      fields.refuse("payload." + key, "would be overwritten in the text's chunks; rename it, or turn off auto_chunk");
+  };
+  reserve("overlap_bytes");
+  if (payload["parent_id"].present()) reserve("source_parent_id");
+  if (payload["chunk_index"].present()) reserve("source_chunk_index");
+  if (payload["file_path"].is_string())
+    item.file_path = payload["file_path"].as_string();
+  else
+    reserve("file_path");
+  if (fields.failed()) return fields.fault();
+  return {};
+}
+
 /// A text beside a vector is the point's content.
 result<void> add_content(const json_value& json, const write_settings& settings, point& p) {
   decoder fields(json);
   const auto text = fields.text({"text"});
-  const auto content = fields.member({"payload", "metadata"})["content"];
-  if (!content.missing() && !(content.is_string() && content.as_string() == text))
-    fields.refuse("text", "differs from payload.content; send one of them");
+  check_same_content(fields, fields.member({"payload", "metadata"}), text);
   if (fields.failed()) return fields.fault();
   auto payload = ops::with_content(p.payload, text, settings.payload_bytes_max);
   if (!payload) return payload.error();
@@ -57,6 +81,7 @@ result<void> add_point(const json_value& json, const write_settings& settings, o
       return failure::validation("sparse", "needs a `vector`, because a text may become several points");
     auto text = read_text(json, settings.chunking, settings.payload_bytes_max);
     if (!text) return text.error();
+    if (auto kept = protect_payload(json, *text); !kept) return kept;
     change.items.emplace_back(std::move(*text));
     return {};
   }

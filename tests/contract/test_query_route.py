@@ -230,3 +230,51 @@ def test_diversity_is_maximal_marginal_relevance(client, mode):
 def test_what_would_not_be_used_is_refused(client, body, field):
     answer = client.post("/collections/docs/query", {"text": "honey"} | body)
     assert (answer.status, answer.json()["details"]["field"]) == (400, field), answer
+
+
+@pytest.mark.parametrize("mode", MODES)
+@pytest.mark.parametrize("stage", [{}, {"rerank": {"query": "honey"}}, {"diversity": 0.5}])
+def test_a_page_of_groups_is_whole_or_refused(client, mode, stage):
+    points = [
+        {"id": n, "vector": [1, n / 50, 0], "text": "honey" + " x" * n, "payload": {"doc": n // 10}} for n in range(200)
+    ]
+    client.ok("POST", "/collections/tens/points", {"points": points})
+    body, seen = {**MODES[mode], **stage, "group_by": "doc", "limit": 5}, []
+    covered = 5 if "rerank" in stage else 10 if stage else 20
+    for offset in range(0, covered, 5):
+        seen += [hit["group"] for hit in query(client, "tens/query", **body, offset=offset)]
+    assert sorted(seen) == list(range(covered))
+    for offset in range(covered - 1, 20, 5) if stage else ():
+        assert client.post("/collections/tens/query", body | {"offset": offset}).json()["details"]["field"] == "offset"
+    assert query(client, "tens/query", **body, offset=20) == []
+    assert len(query(client, "tens/query", **body | {"limit": 20}, offset=17)) == 3
+
+
+@pytest.mark.parametrize("values", [[False, True, 0.5, "a"], [True, 0.5, False, 7], [0.5, 1.5, True, False]])
+def test_booleans_and_floats_form_groups(client, values):
+    keys = [values[0]] * 2100 + [values[1], values[2:], None, {}] + values
+    points = [{"id": n, "vector": [1, n / 1000], "payload": {"k": key}} for n, key in enumerate(keys)]
+    client.ok("POST", "/collections/scalars/points", {"points": points})
+    body = {"vector": [1, 0], "group_by": "k", "exact": True}
+    found = query(client, "scalars/query", **body, group_size=2)
+    assert [hit["group"] for hit in found] == flat([value, value] for value in values)
+    assert ids(found) == ["0", "1", "2100", "2105", "2101", "2106", "2101", "2107"]
+    assert {hit["group"] for hit in query(client, "scalars/query", **body, diversity=0.5)} == set(values)
+
+
+@pytest.mark.parametrize("alpha", [None, 0.5])
+def test_a_hybrid_threshold_bounds_the_vector_side(client, alpha):
+    word = "y" * 30
+    near = {key for key, point in POINTS.items() if point["vector"][0] >= 0.85}
+    matching = {key for key, point in POINTS.items() if word in point["payload"]["content"].split()}
+    body = {"vector": NEAR, "text": word, "alpha": alpha, "threshold": 0.85}
+    assert near - matching and matching - near
+    for limit in (10, 100):
+        pages = (query(client, **body, limit=limit, offset=offset) for offset in range(0, 100, limit))
+        assert sorted(ids(flat(pages))) == sorted(near | matching)
+
+
+def test_other_routes_point_to_the_right_one(client):
+    for option in ({"group_by": "n"}, {"mode": "keyword"}, {"diversity": 0.5}):
+        assert "/{name}/query" in client.post("/collections/docs/search/text", {"query": "honey"} | option).text
+    assert "/vectors/{id}" in client.get("/collections/docs/points/a").json()["message"]

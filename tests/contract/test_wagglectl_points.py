@@ -15,7 +15,7 @@ def ctl(port, *arguments, code=0, input=""):
 
 
 def test_points_are_written_and_found(node):
-    flat = ctl(node.port, "upsert", "a b", '{"id": "own", "vector": [1, 0], "text": "wax", "color": "red"}')
+    flat = ctl(node.port, "upsert", "a b", '{"id": "own", "text": "wax", "color": "red"}')
     assert flat.stdout == "1 inserted, 0 updated\n" and "warning: 'points.color' was ignored" in flat.stderr
     ctl(node.port, "upsert", "a b", "-", "--chunk-size=128", input=json.dumps([{"id": "t", "text": "wax comb " * 40}]))
     ctl(node.port, "--dry-run", "upsert", "a b", '{"text": "wax"}', code=2)
@@ -35,3 +35,10 @@ def test_every_flag_of_a_query_is_sent():
         ctl(server.port, "query", "--fields", "a,b.c", "c", "wax", *flags, "--rerank", "--exact", "--vectors")
     more = {"text": "wax", "with_payload": ["a", "b.c"], "rerank": True, "exact": True, "with_vector": True}
     assert [(request.path, request.body) for request in server.requests] == [("/collections/c/query", options | more)]
+
+
+def test_the_candidates_of_the_reranker_can_be_set():
+    with ScriptedServer(lambda _: response({"results": []})) as server:
+        ctl(server.port, "query", "c", "wax", "--rerank-candidates", "80", code=2)
+        ctl(server.port, "query", "c", "--rerank-candidates", "80", "wax", "--rerank")
+    assert [request.body for request in server.requests] == [{"text": "wax", "rerank": {"candidates": 80}}]

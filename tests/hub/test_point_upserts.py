@@ -88,6 +88,10 @@ def test_a_refused_upsert_stores_and_meters_nothing(client, models):
         {"id": "a#1", "text": "wax"},
         {"text": "wax", "sparse": {"indices": [1], "values": [1]}},
         {"text": "wax", "vector": OWN, "payload": {"content": "comb"}},
+        {"text": "wax", "payload": {"content": "comb"}},
+        {"text": 2 * LONG, "payload": {"overlap_bytes": 3}},
+        {"text": 2 * LONG, "payload": {"file_path": 3}},
+        {"text": 2 * LONG, "payload": {"parent_id": 3, "source_parent_id": 4}},
         {"id": "neither"},
         "wax",
     ):
@@ -103,3 +107,22 @@ def test_a_refused_upsert_stores_and_meters_nothing(client, models):
     assert (stored(client), stats(client)["embedded_texts"]) == ({}, 0)
     client.ok("POST", "/collections/new/points", {"points": [fine]})
     assert list(stored(client, "new")) == ["fine"]
+
+
+def test_chunks_keep_the_clients_file_path(client):
+    payload = {"filename": "a.md", "file_path": "docs/a.md", "content": LONG}
+    client.ok("POST", POINTS, {"points": [{"id": "a", "text": LONG, "payload": payload}]})
+    assert client.ok("GET", "/collections/docs/vectors/a")["payload"] == payload
+
+
+def test_word_hashes_do_not_join_the_clients_vectors(client):
+    def upsert(name, *points):
+        return client.post(f"/collections/{name}/points", {"points": points})
+
+    own, text = {"id": "a", "vector": [1, 2, 3], "text": "bee"}, {"id": "b", "text": "forgot vector"}
+    assert "(point at index 1)" in upsert("own", own, text).json()["message"]
+    assert client.get("/collections/own").status == 404
+    assert upsert("own", own).status == 200
+    assert upsert("own", text).json()["details"]["field"] == "vector"
+    assert list(stored(client, "own")) == ["a"]
+    assert [upsert("words", one).status for one in ({"text": 2 * LONG}, text, text)] == [200] * 3

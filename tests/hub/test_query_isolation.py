@@ -10,8 +10,9 @@ STAGES = [{}, {"group_by": "parent_id"}, {"group_by": "of", "group_size": 3}, {"
 
 def write(client, who):
     points = [{"id": 1, "vector": [1, 0], "text": "bee"}, {"id": "long", "text": "bee dance " * 40}]
-    body = {"points": [{**point, "payload": {"of": who}} for point in points], "chunk_size": 128}
-    client.ok("POST", "/collections/docs/points", body)
+    own, text = ({**point, "payload": {"of": who}} for point in points)
+    client.ok("POST", "/collections/docs/points", {"points": [own]})
+    client.ok("POST", "/insert_texts", {"collection": "docs", "texts": [text], "chunk_size": 128})
 
 
 def test_no_mode_or_stage_sees_another_tenant(world):

@@ -91,7 +91,7 @@ def test_points_are_listed_and_deleted(core):
     core.use("upsert_points", collection="notes", points=[{"id": "long", "text": "wasp nest " * 500}])
     assert core.use("get_point", collection="notes", id="long")["chunk_ids"][:2] == ["long#0", "long#1"]
     done = core.use("delete_points", collection="notes", ids=["long", "n01", "none"])
-    assert done["deleted"] == 2 and len(done["errors"]) == 1
+    assert done["deleted"] == 2 and done["errors"] == ["Point 'none' not found"]
     assert core.use("list_points", collection="notes")["total"] == 24
 
 
@@ -102,6 +102,7 @@ def test_long_payloads_are_shortened(core):
     assert hit["shortened"] and hit["payload"] == {"body": "蜂" * 682 + "…", "year": 2020, "content": "hornet"}
     assert core.use("get_point", collection="notes", id="big")["payload"] == {**payload, "content": "hornet"}
     assert len(core.use("search", collection="notes", query="bee")["results"]) == 5
+    assert "payload.content" in core.use("search", collection="notes", text="2020")["note"]
 
 
 def test_mistakes_are_results_that_say_what_to_do(core):
@@ -111,6 +112,9 @@ def test_mistakes_are_results_that_say_what_to_do(core):
         ("search", {"text": "bee", "mode": "semantic"}, "keyword"),
         ("search", {"text": "bee", "rerank": {"candidate": 9}}, "candidates"),
         ("search", {}, "text"),
+        ("upsert_points", {"points": [{"id": "c"}]}, "`text` or a `vector`"),
+        ("upsert_points", {"points": [{"vector": [1] * 512}, {"text": "x"}]}, "vectors of your own"),
+        ("delete_points", {"ids": ["none"]}, "'none'"),
         ("get_point", {"id": "none"}, "list_points"),
         ("delete_points", {"ids": ["none"]}, "list_points"),
         ("delete_points", {"ids": ["n01"], "dry_run": True}, "dry_run"),

@@ -53,6 +53,15 @@ def test_qdrants_request_sizes_are_admitted(make_node):
     assert api.ok("POST", "/collections/docs/points/count", {}) == {"count": 10_002}
 
 
+def test_the_public_metrics_name_no_collection(make_node):
+    node = make_node(**on_free_ports()).start()
+    client = node.client(headers={"api-key": KEY})
+    client.ok("POST", "/collections/payroll/points", {"points": [{"id": 1, "vector": [1, 0]}]})
+    client.ok("POST", "/qdrant/collections/payroll/points/query", {"query": [1, 0]})
+    shown = node.client().get("/qdrant/metrics").text
+    assert "vectorizer_search_requests_total{" in shown and "payroll" not in shown
+
+
 def test_the_key_has_the_data_but_not_the_accounts(make_node):
     client = make_node(**on_free_ports(**{"limits.max_batch": 1})).start().client(headers={"api-key": KEY})
     api = Qdrant(client)

@@ -46,7 +46,7 @@ void point_commands::add_query(CLI::App& app) {
   c->add_option("--mode", mode_, "By default, all that the query and the collection allow")
       ->check(CLI::IsMember({"keyword", "semantic", "hybrid"}));
   c->add_option("--offset", offset_, "Number of results to skip");
-  c->add_option("--threshold", threshold_, "Lowest score to return, before reranking");
+  c->add_option("--threshold", threshold_, "Lowest score before reranking; in a hybrid search, of the vector side");
   c->add_option("--diversity", diversity_, "Weight of being unlike the earlier results")->check(CLI::Range(0.0, 1.0));
   c->add_option("--group-by", group_by_, "Return the best groups by this payload key; parent_id gives documents");
   c->add_option("--group-size", group_size_, "Results per group (default 1)");
@@ -54,6 +54,11 @@ void point_commands::add_query(CLI::App& app) {
       ->delimiter(',')
       ->allow_extra_args(false);
   add_common_options(*c);
+  c->add_option("--rerank-candidates")
+      ->description("Points to rerank (default 50); at least --offset plus --limit, and the same on all pages")
+      ->type_name("UINT")
+      ->check(CLI::Range(1, 1000))
+      ->needs("--rerank");
 }
 
 void point_commands::add_search(CLI::App& app) {
@@ -113,7 +118,10 @@ outcome<std::string> point_commands::query_body(console& io) const {
   if (query_->count("--limit") > 0) w.member("limit", common_.limit);
   if (offset_) w.member("offset", *offset_);
   if (threshold_) w.member("threshold", *threshold_);
-  if (common_.rerank) w.member("rerank", true);
+  if (const auto* candidates = query_->get_option("--rerank-candidates"); candidates->count() > 0)
+    w.key("rerank").begin_object().member("candidates", candidates->as<std::uint64_t>()).end_object();
+  else if (common_.rerank)
+    w.member("rerank", true);
   if (diversity_) w.member("diversity", *diversity_);
   if (!group_by_.empty()) w.member("group_by", group_by_);
   if (group_size_) w.member("group_size", *group_size_);

@@ -101,7 +101,7 @@ constinit const route_group<handler_context> data_routes = {
     {"POST", "/embed", needs::read, "embed_text", embed_text, "Embed a text", R"({"text":"waggle dance"})"},
     // search
     {"POST", "/collections/{name}/query", needs::read, "search", query_collection,
-     "Search by text, by vector or by both; rerank, diversify and group", R"({"text":"hello","limit":5})"},
+     "Search by text, by vector or by both; rerank, diversify and group", R"({"vector":[0.1,0.2,0.3,0.4],"limit":5})"},
     {"POST", "/search", needs::read, "search", search, "Search by vector",
      R"({"collection":"docs","vector":[0.1,0.2,0.3,0.4],"limit":3})"},
     {"POST", "/collections/{name}/search", needs::read, "search", search_in, "Search by vector",

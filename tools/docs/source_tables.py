@@ -80,7 +80,7 @@ def constant(name: str, source: str) -> int:
 
 def evaluate(expression: str, source: str) -> int:
     """Evaluates shifts and products of integer literals and of the constants that `source` defines."""
-    expression = expression.strip()
+    expression = re.sub(r"std::\w+\{(\d+)\}", r"\1", expression).strip()
     if "<<" in expression:
         value, bits = expression.split("<<")
         return evaluate(value, source) << evaluate(bits, source)

@@ -6,6 +6,7 @@ import re
 import pytest
 
 import npm_packages
+from model_server import ModelServer, providers_setting
 from node import REPOSITORY, Node
 from scripted_http import response
 from sdk_packages import SOURCES
@@ -40,8 +41,10 @@ def sample(schema, schemas):
 
 @pytest.fixture(scope="module")
 def running(tmp_path_factory):
-    with Node(tmp_path_factory.mktemp("node")) as node:
-        yield node.start()
+    with ModelServer() as models:
+        settings = providers_setting(tmp_path_factory.mktemp("models"), models.embedder())
+        with Node(tmp_path_factory.mktemp("node"), settings) as node:
+            yield node.start()
 
 
 @pytest.fixture(scope="module")
@@ -91,22 +94,23 @@ def test_typescript_declares_exactly_these_options(typescript_sdk, samples):
 
 def test_vectors_and_texts_are_written_and_found(sdk, running):
     running.client().delete("/collections/c")
+    running.client().ok("POST", "/collections", {"name": "c", "dimension": 64, "embedding_provider": "small"})
     sdk.connect(f"http://127.0.0.1:{running.port}")
     points = [
-        {"id": 2**64 - 1, "vector": [1, 0]},
-        {"id": 'a"b', "vector": [0, 1]},
+        {"id": 2**64 - 1, "vector": [1, 0] * 32},
+        {"id": 'a"b', "vector": [0, 1] * 32},
         {"id": "long", "text": "wax comb " * 40, "payload": {"hive": 1}},
-        {"vector": [1, 1], "text": "a little wax on a warm day", "payload": {"hive": 2}},
+        {"vector": [1] * 64, "text": "a little wax on a warm day", "payload": {"hive": 2}},
     ]
     *given, fresh = sdk.ok("upsert_points", collection="c", points=points, batch_size=2, chunk_size=128)["ids"]
     assert given == [str(2**64 - 1), 'a"b', "long"]
-    assert sdk.ok("get", collection="c", id=fresh)["vector"] == [1, 1]
-    assert len(sdk.ok("query", collection="c", text="comb")["hits"]) > 2
-    hits = sdk.ok("query", collection="c", text="wax", group_by="parent_id", with_payload=["hive"])["hits"]
+    assert sdk.ok("get", collection="c", id=fresh)["vector"] == [1] * 64
+    assert len(sdk.ok("query", collection="c", text="comb", mode="keyword")["hits"]) > 2
+    hits = sdk.ok("query", collection="c", text="wax", mode="keyword", group_by="parent_id", with_payload=["hive"])["hits"]
     assert [(hit["group"], hit["payload"]) for hit in hits] == [("long", {"hive": 1}), (fresh, {"hive": 2})]
     assert not any(hit.get("vector") for hit in hits)
 
-    more = [{"id": n, "vector": [1] if n == 3 else [1, n]} for n in range(6)]
+    more = [{"id": n, "vector": [1] if n == 3 else [1, n] * 32} for n in range(6)]
     error = sdk.fails("InvalidRequest", "upsert_points", collection="c", points=more, batch_size=2)
     assert error["partial"]["ids"] == ["0", "1", None, None]
     sdk.fails("NotFound", "get", collection="c", id=2)

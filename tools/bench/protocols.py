@@ -11,6 +11,7 @@ import os
 import random
 import socket
 import statistics
+import time
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from typing import Any
@@ -63,8 +64,8 @@ def fill(node: Any, rows: Any) -> None:
             "PUT", COLLECTION + "/points", {"batch": {"ids": ids, "vectors": rows[ids].tolist(), "payloads": payloads}}
         )
     # A build in the background would count as the searches' CPU time.
-    while not node.call("POST", "/collections/docs/force-save")["flushed"]:
-        pass
+    while node.call("GET", COLLECTION)["result"]["status"] == "yellow":
+        time.sleep(0.2)
 
 
 def http_series(link: socket.socket, path: str, bodies: list[Any]) -> Series:

@@ -106,7 +106,9 @@ def test_vectors_and_texts_are_written_and_found(sdk, running):
     assert given == [str(2**64 - 1), 'a"b', "long"]
     assert sdk.ok("get", collection="c", id=fresh)["vector"] == [1] * 64
     assert len(sdk.ok("query", collection="c", text="comb", mode="keyword")["hits"]) > 2
-    hits = sdk.ok("query", collection="c", text="wax", mode="keyword", group_by="parent_id", with_payload=["hive"])["hits"]
+    hits = sdk.ok("query", collection="c", text="wax", mode="keyword", group_by="parent_id", with_payload=["hive"])[
+        "hits"
+    ]
     assert [(hit["group"], hit["payload"]) for hit in hits] == [("long", {"hive": 1}), (fresh, {"hive": 2})]
     assert not any(hit.get("vector") for hit in hits)
 

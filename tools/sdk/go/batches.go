@@ -20,8 +20,6 @@ type Point struct {
 	Sparse       *Sparse      `json:"sparse,omitempty"`
 	// ExpiresAt is in Unix milliseconds.
 	ExpiresAt int64 `json:"expires_at,omitempty"`
-	// Text is only for [Client.UpsertPoints]. Alone it is chunked and embedded; beside a vector it is stored for keyword search.
-	Text string `json:"text,omitempty"`
 }
 
 // Text is a text to embed and store. A long one is split into chunks.

@@ -59,9 +59,14 @@ type CollectionConfig struct {
 	EmbeddingProvider      string                  `json:"embedding_provider,omitempty"`
 	Sharding               *Sharding               `json:"sharding,omitempty"`
 	WriteConsistencyFactor int                     `json:"write_consistency_factor,omitempty"`
-	ReplicationFactor      int                     `json:"replication_factor,omitempty"`
-	TextAnalysis           *TextAnalysis           `json:"text_analysis,omitempty"`
-	OptionalVector         bool                    `json:"optional_vector,omitempty"`
+}
+
+// NewCollection has every setting of a new collection. A zero field takes the node's default.
+type NewCollection struct {
+	CollectionConfig
+	ReplicationFactor int           `json:"replication_factor,omitempty"`
+	TextAnalysis      *TextAnalysis `json:"text_analysis,omitempty"`
+	OptionalVector    bool          `json:"optional_vector,omitempty"`
 }
 
 // Collection has the main fields of a collection.
@@ -84,9 +89,14 @@ func (c Collection) complete() bool { return c.Name != "" }
 
 // CreateCollection fails with [ErrConflict] if the name is taken.
 func (c *Client) CreateCollection(ctx context.Context, name string, config CollectionConfig, options ...WriteOption) (Collection, error) {
+	return c.CreateCollectionWith(ctx, name, NewCollection{CollectionConfig: config}, options...)
+}
+
+// CreateCollectionWith is [Client.CreateCollection] with every setting.
+func (c *Client) CreateCollectionWith(ctx context.Context, name string, config NewCollection, options ...WriteOption) (Collection, error) {
 	body := struct {
 		Name exactString `json:"name"`
-		CollectionConfig
+		NewCollection
 	}{exactString(name), config}
 	return read[Collection](c.write(ctx, post("/collections", body), options))
 }

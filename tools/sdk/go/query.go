@@ -35,7 +35,39 @@ type QueryOptions struct {
 	Exact       bool `json:"exact,omitempty"`
 }
 
+// QueryHit is a point that a query found.
+type QueryHit struct {
+	Hit
+	// Group is the value of the key GroupBy.
+	Group any `json:"group,omitempty"`
+}
+
+// QueryResult has the hits, best first.
+type QueryResult struct {
+	Hits []QueryHit `json:"hits"`
+	// StalenessMs is how old the data can be, if a replica served the read.
+	StalenessMs *int64 `json:"staleness_ms"`
+}
+
+type queryReply struct{ Results []QueryHit }
+
+func (r queryReply) complete() bool { return r.Results != nil }
+
 // Query searches by words, by meaning or by both.
-func (c *Client) Query(ctx context.Context, collection string, options QueryOptions) (SearchResult, error) {
-	return c.search(ctx, collection, "/query", options)
+func (c *Client) Query(ctx context.Context, collection string, options QueryOptions) (QueryResult, error) {
+	path, err := collectionPath(collection)
+	if err != nil {
+		return QueryResult{}, err
+	}
+	response, err := c.send(ctx, post(path+"/query", options))
+	body, err := read[queryReply](response, err)
+	if err != nil {
+		return QueryResult{}, err
+	}
+	for n := range body.Results {
+		if len(body.Results[n].Vector) == 0 {
+			body.Results[n].Vector = nil
+		}
+	}
+	return QueryResult{body.Results, response.stalenessMs()}, nil
 }

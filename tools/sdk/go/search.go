@@ -21,9 +21,6 @@ type SearchOptions struct {
 	Params         *SearchParams `json:"params,omitempty"`
 	IncludeVectors bool          `json:"include_vectors"`
 	IncludePayload *bool         `json:"include_payload,omitempty"`
-	// Rerank is not for a batch, and KeywordOnly only for [Client.SearchText].
-	Rerank      *Rerank `json:"rerank,omitempty"`
-	KeywordOnly bool    `json:"keyword_only,omitempty"`
 }
 
 // Query has a Text or a Vector.
@@ -55,8 +52,6 @@ type Hit struct {
 	Payload      Payload      `json:"payload"`
 	NamedVectors NamedVectors `json:"named_vectors"`
 	Distance     *float64     `json:"distance"`
-	// Group is the value of the key GroupBy.
-	Group any `json:"group,omitempty"`
 }
 
 // SearchResult has the hits, best first.
@@ -89,7 +84,7 @@ func searchResult(hits []Hit, response *Response) SearchResult {
 	return SearchResult{hits, response.stalenessMs()}
 }
 
-func (c *Client) search(ctx context.Context, collection, route string, query any) (SearchResult, error) {
+func (c *Client) search(ctx context.Context, collection, route string, query compactQuery) (SearchResult, error) {
 	path, err := collectionPath(collection)
 	if err != nil {
 		return SearchResult{}, err

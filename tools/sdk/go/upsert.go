@@ -6,6 +6,19 @@ import (
 	"fmt"
 )
 
+// NewPoint has a vector, a text or both. Without an ID it gets a UUID.
+type NewPoint struct {
+	ID           ID           `json:"id,omitempty"`
+	Vector       Dense        `json:"vector,omitempty"`
+	Payload      Payload      `json:"payload,omitempty"`
+	NamedVectors NamedVectors `json:"named_vectors,omitempty"`
+	Sparse       *Sparse      `json:"sparse,omitempty"`
+	// ExpiresAt is in Unix milliseconds.
+	ExpiresAt int64 `json:"expires_at,omitempty"`
+	// Text alone is chunked and embedded; beside a vector it is stored for keyword search.
+	Text string `json:"text,omitempty"`
+}
+
 // Chunking says how long texts are split. Sizes are in bytes, and a zero field takes the node's default.
 type Chunking struct {
 	AutoChunk    *bool `json:"auto_chunk,omitempty"`
@@ -26,7 +39,7 @@ type upsertReply struct {
 func (r upsertReply) complete() bool { return r.Status == "acknowledged" }
 
 // UpsertPoints writes any number of vectors and texts, and creates a missing collection. A refused batch ends the call.
-func (c *Client) UpsertPoints(ctx context.Context, collection string, points []Point, chunking Chunking, options ...WriteOption) (BatchResult, error) {
+func (c *Client) UpsertPoints(ctx context.Context, collection string, points []NewPoint, chunking Chunking, options ...WriteOption) (BatchResult, error) {
 	path, err := collectionPath(collection)
 	if err != nil {
 		return BatchResult{}, err

@@ -39,6 +39,11 @@ type Quota struct {
 	Storage     Limit              `json:"storage"`
 	Monthly     Limit              `json:"monthly"`
 	RateLimits  map[string]*uint64 `json:"rate_limits"`
+}
+
+// QuotaWithGraph also has the limits of the tenant's property graph.
+type QuotaWithGraph struct {
+	Quota
 	// Graph is nil if the server is older than 0.3.0.
 	Graph *GraphQuota `json:"graph"`
 }
@@ -56,12 +61,18 @@ func (c *Client) Usage(ctx context.Context) (Usage, error) {
 	return *body.Stats, nil
 }
 
-type quotaReply struct{ Quota Quota }
+type quotaReply struct{ Quota QuotaWithGraph }
 
 func (r quotaReply) complete() bool { return r.Quota.TenantID != "" }
 
 // Quota returns the tenant's limits, and how much of each is used.
 func (c *Client) Quota(ctx context.Context) (Quota, error) {
+	all, err := c.QuotaWithGraph(ctx)
+	return all.Quota, err
+}
+
+// QuotaWithGraph is [Client.Quota] with the limits of the property graph.
+func (c *Client) QuotaWithGraph(ctx context.Context) (QuotaWithGraph, error) {
 	body, err := read[quotaReply](c.get(ctx, "/hub/usage/quota"))
 	return body.Quota, err
 }

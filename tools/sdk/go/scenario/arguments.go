@@ -76,15 +76,20 @@ func nativeNumbers(value any) any {
 // The outer fields of these types hide those that encoding/json cannot fill.
 
 type point struct {
-	waggle.Point
+	waggle.NewPoint
 	ID     json.RawMessage `json:"id"`
 	Vector []float64       `json:"vector"`
 }
 
+func (p point) withText() waggle.NewPoint {
+	p.NewPoint.ID = idOf(p.ID)
+	p.NewPoint.Vector = mapped(p.Vector, func(value float64) float32 { return float32(value) })
+	return p.NewPoint
+}
+
 func (p point) native() waggle.Point {
-	p.Point.ID = idOf(p.ID)
-	p.Point.Vector = mapped(p.Vector, func(value float64) float32 { return float32(value) })
-	return p.Point
+	n := p.withText()
+	return waggle.Point{ID: n.ID, Vector: n.Vector, Payload: n.Payload, NamedVectors: n.NamedVectors, Sparse: n.Sparse, ExpiresAt: n.ExpiresAt}
 }
 
 type document struct {

@@ -82,7 +82,7 @@ func run(ctx context.Context, client *waggle.Client, s step, args arguments) (an
 	paging := waggle.PageOptions{Cursor: args.Cursor, Limit: args.Limit, Filter: args.Filter, IncludeVectors: args.IncludeVectors}
 	switch s.Op {
 	case "create_collection":
-		return client.CreateCollection(ctx, args.Name, parse[waggle.CollectionConfig](s.Args), write...)
+		return client.CreateCollectionWith(ctx, args.Name, parse[waggle.NewCollection](s.Args), write...)
 	case "get_collection":
 		return client.GetCollection(ctx, args.Name)
 	case "list_collections":
@@ -90,7 +90,7 @@ func run(ctx context.Context, client *waggle.Client, s step, args arguments) (an
 	case "delete_collection":
 		return nil, client.DeleteCollection(ctx, args.Name, write...)
 	case "upsert_points":
-		return batchResult(client.UpsertPoints(ctx, args.Collection, mapped(args.Points, point.native), parse[waggle.Chunking](s.Args), write...))
+		return batchResult(client.UpsertPoints(ctx, args.Collection, mapped(args.Points, point.withText), parse[waggle.Chunking](s.Args), write...))
 	case "query":
 		return client.Query(ctx, args.Collection, parse[queryOptions](s.Args).native())
 	case "upsert":
@@ -131,7 +131,7 @@ func run(ctx context.Context, client *waggle.Client, s step, args arguments) (an
 	case "usage":
 		return client.Usage(ctx)
 	case "quota":
-		return client.Quota(ctx)
+		return client.QuotaWithGraph(ctx)
 	case "request":
 		return request(ctx, client, s.Args, write)
 	}

@@ -5,8 +5,8 @@ use std::{fs, io};
 
 use waggle_client::serde_json::{self, from_value};
 use waggle_client::{
-    Client, CypherOptions, Error, Id, Options, PageOptions, Point, Query, Request, Result, Text, Tls, Value, json,
-    path_segment,
+    Client, CypherOptions, Error, Id, NewPoint, Options, PageOptions, Point, Query, Request, Result, Text, Tls, Value,
+    json, path_segment,
 };
 
 /// Converts JSON to the type that the place of the call asks for.
@@ -94,12 +94,12 @@ fn run(connected: &Client, step: &Value) -> Result<Value> {
     let query = || -> Query { native!(args) };
     let write = args["request_id"].as_str().map_or_else(|| Ok(client.write()), |id| client.with_request_id(id))?;
     Ok(match text(&step["op"]) {
-        "create_collection" => json!(write.create_collection(name, &native!(args))?),
+        "create_collection" => json!(write.create_collection_with(name, &native!(args))?),
         "get_collection" => json!(client.get_collection(name)?),
         "list_collections" => json!(client.list_collections()?),
         "delete_collection" => write.delete_collection(name).map(|()| Value::Null)?,
         "upsert_points" => {
-            let points: Vec<Point> = native!(args["points"]);
+            let points: Vec<NewPoint> = native!(args["points"]);
             json!(write.upsert_points(name, points, &native!(args))?)
         }
         "query" => json!(client.query(name, &native!(args))?),

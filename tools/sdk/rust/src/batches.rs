@@ -32,18 +32,11 @@ pub struct Point {
     /// In Unix milliseconds.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub expires_at: Option<u64>,
-    /// Only in `upsert_points`. Alone it is chunked and embedded; beside a vector it is stored for keyword search.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub text: Option<String>,
 }
 
 impl Point {
     pub fn new(id: impl Into<Id>, vector: impl Into<Vec<f32>>) -> Self {
         Self { id: Some(id.into()), vector: Some(vector.into()), ..Self::default() }
-    }
-
-    pub fn from_text(id: impl Into<Id>, text: impl Into<String>) -> Self {
-        Self { id: Some(id.into()), text: Some(text.into()), ..Self::default() }
     }
 
     #[must_use]

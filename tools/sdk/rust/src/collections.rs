@@ -125,6 +125,14 @@ pub struct CollectionConfig {
     pub sharding: Option<Sharding>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub write_consistency_factor: Option<u32>,
+}
+
+/// Every setting of a new collection. `None` takes the node's default.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct NewCollection {
+    #[serde(flatten)]
+    pub config: CollectionConfig,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub replication_factor: Option<u32>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -158,6 +166,11 @@ impl Client {
         self.write().create_collection(name, config)
     }
 
+    /// As [`Client::create_collection`], with every setting.
+    pub fn create_collection_with(&self, name: &str, config: &NewCollection) -> Result<Collection> {
+        self.write().create_collection_with(name, config)
+    }
+
     pub fn get_collection(&self, name: &str) -> Result<Collection> {
         self.send(Call::get(collection_path(name, "")?))?.json()
     }
@@ -187,11 +200,16 @@ impl Client {
 impl Write<'_> {
     /// See [`Client::create_collection`].
     pub fn create_collection(self, name: &str, config: &CollectionConfig) -> Result<Collection> {
+        self.create_collection_with(name, &NewCollection { config: config.clone(), ..NewCollection::default() })
+    }
+
+    /// See [`Client::create_collection_with`].
+    pub fn create_collection_with(self, name: &str, config: &NewCollection) -> Result<Collection> {
         #[derive(Serialize)]
         struct Body<'a> {
             name: &'a str,
             #[serde(flatten)]
-            config: &'a CollectionConfig,
+            config: &'a NewCollection,
         }
         self.send(Call::post("/collections", &Body { name, config })?)?.json()
     }

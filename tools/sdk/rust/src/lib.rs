@@ -21,8 +21,8 @@ mod wire;
 pub use batches::{BatchResult, ItemFailure, Point, Text};
 pub use client::{Client, Write};
 pub use collections::{
-    Collection, CollectionConfig, Datatype, Hnsw, Metric, Quantization, Sharding, TextAnalysis, Tokenizer,
-    VectorConfig, VectorType,
+    Collection, CollectionConfig, Datatype, Hnsw, Metric, NewCollection, Quantization, Sharding, TextAnalysis,
+    Tokenizer, VectorConfig, VectorType,
 };
 pub use connection::Tls;
 pub use cypher::{Counters, CypherOptions, CypherResult, Position};
@@ -33,7 +33,7 @@ pub use query::{Mode, QueryOptions, Rerank};
 pub use request::Request;
 pub use search::{Algorithm, Hit, HybridQuery, Query, SearchOptions, SearchParams, SearchResult};
 pub use serde_json::{self, Value, json};
-pub use upsert::Chunking;
+pub use upsert::{Chunking, NewPoint};
 pub use usage::{GraphQuota, Limit, Quota, Usage};
 pub use values::{Id, Selection, Sparse, Vector};
 pub use wire::{Response, path_segment};

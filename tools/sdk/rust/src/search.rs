@@ -8,7 +8,7 @@ use serde_json::Value;
 use crate::batches::rows;
 use crate::values::{finite, none_if_empty};
 use crate::wire::{Call, collection_path};
-use crate::{Client, Error, ItemFailure, Rerank, Result, Sparse, Vector};
+use crate::{Client, Error, ItemFailure, Result, Sparse, Vector};
 
 const MAX_BATCH_QUERIES: usize = 100;
 
@@ -42,12 +42,6 @@ pub struct SearchOptions {
     pub include_vectors: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub include_payload: Option<bool>,
-    /// Not in a batch.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub rerank: Option<Rerank>,
-    /// Only in `search_text`.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub keyword_only: Option<bool>,
 }
 
 /// Has a text in `query`, or a `vector`.

@@ -2,14 +2,54 @@
 
 use std::borrow::Borrow;
 use std::cell::RefCell;
+use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
-use serde_json::json;
+use serde_json::{Value, json};
 use ureq::http::Method;
 
 use crate::batches::Row;
+use crate::values::finite;
 use crate::wire::{Call, collection_path, encode};
-use crate::{BatchResult, Client, Point, Result, Write};
+use crate::{BatchResult, Client, Id, Result, Sparse, Vector, Write};
+
+/// A vector, a text or both. Without an id it gets a UUID.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct NewPoint {
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub id: Option<Id>,
+    #[serde(skip_serializing_if = "Option::is_none", serialize_with = "finite")]
+    pub vector: Option<Vec<f32>>,
+    /// A JSON object.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub payload: Option<Value>,
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub named_vectors: BTreeMap<String, Vector>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub sparse: Option<Sparse>,
+    /// In Unix milliseconds.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub expires_at: Option<u64>,
+    /// Alone it is chunked and embedded; beside a vector it is stored for keyword search.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub text: Option<String>,
+}
+
+impl NewPoint {
+    pub fn new(id: impl Into<Id>, vector: impl Into<Vec<f32>>) -> Self {
+        Self { id: Some(id.into()), vector: Some(vector.into()), ..Self::default() }
+    }
+
+    pub fn from_text(id: impl Into<Id>, text: impl Into<String>) -> Self {
+        Self { id: Some(id.into()), text: Some(text.into()), ..Self::default() }
+    }
+
+    #[must_use]
+    pub fn with_payload(self, payload: Value) -> Self {
+        Self { payload: Some(payload), ..self }
+    }
+}
 
 /// How long texts are split. Sizes are in bytes, and `None` takes the node's default.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -34,7 +74,7 @@ impl Client {
     pub fn upsert_points(
         &self,
         collection: &str,
-        points: impl IntoIterator<Item: Borrow<Point>>,
+        points: impl IntoIterator<Item: Borrow<NewPoint>>,
         chunking: &Chunking,
     ) -> Result<BatchResult> {
         self.write().upsert_points(collection, points, chunking)
@@ -46,7 +86,7 @@ impl Write<'_> {
     pub fn upsert_points(
         self,
         collection: &str,
-        points: impl IntoIterator<Item: Borrow<Point>>,
+        points: impl IntoIterator<Item: Borrow<NewPoint>>,
         chunking: &Chunking,
     ) -> Result<BatchResult> {
         let (client, path) = (self.client, collection_path(collection, "/points")?);
@@ -54,7 +94,7 @@ impl Write<'_> {
         let closing: &[u8] = if *chunking == Chunking::default() { b"]" } else { b"]," };
         let given = RefCell::new(Vec::new());
         let items = points.into_iter().map(|point| {
-            let point: &Point = point.borrow();
+            let point: &NewPoint = point.borrow();
             let id = json!(point.id);
             given.borrow_mut().push(id.as_str().map_or_else(|| id.to_string(), str::to_owned));
             encode(point)

@@ -40,10 +40,17 @@ boost::asio::awaitable<bool> usage_writer::flush() {
 
 boost::asio::awaitable<bool> usage_writer::flush(tenant_id tenant) {
   const auto about = [&tenant](const count_reads_op::line& line) { return line.tenant == tenant; };
-  const auto before = kept();
+  const auto waiting = [&] {
+    auto all = kept();
+    std::erase_if(all, [&](const entry& one) { return std::ranges::none_of(one->op.lines, about); });
+    return all;
+  };
+  const auto before = waiting();
   for (const auto& one : before)
-    if (std::any_of(one->op.lines.begin(), one->op.lines.end(), about) && !co_await write(one)) co_return false;
-  co_return co_await write_all(take_one(tenant));
+    if (!co_await write(one)) co_return false;
+  // The beat may have taken the tenant's counts meanwhile, so the entries to await are listed after taking the rest.
+  take_one(tenant);
+  co_return co_await write_all(waiting());
 }
 
 boost::asio::awaitable<bool> usage_writer::write_all(std::vector<entry> list) {

@@ -3,7 +3,6 @@
 import collections
 import contextlib
 import hashlib
-import itertools
 import json
 import re
 
@@ -116,11 +115,6 @@ class Recorder:
         )
 
     def usage(self):
-        """A single reading lacks the counts that the node is just writing down, as it does once a second."""
-        readings = (self.read_usage() for _ in range(20))
-        return next(one for one, other in itertools.pairwise(readings) if one == other)
-
-    def read_usage(self):
         """Without what asking for it has used."""
         response = self.admin.get("/hub/usage/statistics")
         stats = response.json()["stats"]

@@ -60,6 +60,22 @@ result<void> collect_conflicts(const write_outcome& done, const rewrite_piece& w
   return {};
 }
 
+/// A write with a request id pays in its closing entry instead, which a retry cannot repeat.
+void meter_piece(write_run& run, const rewrite_piece& piece, const pending_rewrites& pending) {
+  if (!run.c.scope.request_key().empty()) return;
+  for (std::size_t row = 0; row < piece.sources.size(); ++row)
+    run.meter_documents(pending.places[piece.sources[row]], row);
+}
+
+void mark_piece_paid(write_run& run, const rewrite_piece& piece, const pending_rewrites& pending,
+                     const write_outcome& done) {
+  if (!run.c.scope.request_key().empty()) return;
+  for (std::size_t row = 0; row < piece.sources.size() && row < done.items.size(); ++row) {
+    const auto place = pending.places[piece.sources[row]];
+    if (done.items[row].code == ec::ok && place < run.document_bytes.size()) run.document_bytes[place] = 0;
+  }
+}
+
 }  // namespace
 
 bool meets(const write_condition& condition, const std::string& id, const point* stored) {
@@ -94,11 +110,11 @@ reply<void> rewrite_points(write_run& run, std::vector<std::string> ids, const p
       if (!next) co_return next.error();
       from = next->end;
       if (next->ops.empty()) continue;
-      for (std::size_t row = 0; row < next->ops.size(); ++row)
-        run.meter_documents(pending.places[next->sources[row]], row);
+      meter_piece(run, *next, pending);
       const auto step = step_of(rewrite.kind == entry_kind::keyed ? entries++ : 0);
       const auto done = co_await run.commit(std::move(next->ops), rewrite.kind, step);
       if (!done) co_return done.error();
+      mark_piece_paid(run, *next, pending, *done);
       if (auto refused = first_refusal(*done); refused && !rewrite.in_pieces) co_return *refused;
       if (auto fine = collect_conflicts(*done, *next, pending, again); !fine) co_return fine;
     }

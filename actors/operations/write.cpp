@@ -3,6 +3,7 @@
 #include "actors/operations/inference.hpp"
 #include "actors/operations/uuid_ids.hpp"
 #include "actors/operations/write_run.hpp"
+#include "storage/apply/embedding_usage.hpp"
 
 namespace waggle::ops {
 namespace {
@@ -48,10 +49,15 @@ reply<void> resolve_documents(write_run& run) {
   co_return result<void>();
 }
 
-/// The entries of a conditional write have no request id. An empty one after them keeps a replay from calling the
-/// provider and being billed again.
+/// A conditional write pays for all its documents, because they are embedded before the condition is tested. Its
+/// entries have no request id, so an empty one after them carries the id and the bill.
 reply<void> record_conditional_embeddings(write_run& run) {
-  if (run.request.condition.always() || run.c.scope.request_key().empty()) co_return result<void>();
+  if (run.request.condition.always()) co_return result<void>();
+  if (run.c.scope.request_key().empty()) {
+    run.c.scope.used_models(embedding_usage(run.document_bytes));  // those that no entry has paid for
+    co_return result<void>();
+  }
+  for (std::size_t place = 0; place < run.document_bytes.size(); ++place) run.meter_documents(place, place);
   auto recording = run.commit_one(delete_points_op{}, entry_kind::matches);  // the kind that may be empty
   const auto done = co_await std::move(recording);
   if (!done) co_return done.error();

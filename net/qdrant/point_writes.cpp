@@ -38,11 +38,22 @@ reply<void> authorize_writes(handler_context& c, const std::string& collection,
   co_return result<void>();
 }
 
+/// For the tokens of the longest document that strict mode has to measure.
+std::size_t measured_token_bytes(const strict_limits& limits, std::span<const write_request> requests) {
+  std::size_t longest = 0;
+  for (const auto& request : requests)
+    for (const auto& one : request.documents)
+      if (limits.sparse_lengths.contains(one.vector)) longest = std::max(longest, one.source.text.size());
+  return sizeof(std::string) * longest;
+}
+
 reply<void> admit_writes(handler_context& c, const open_collection& in, std::span<const write_request> requests,
                          std::uint64_t timeout_s) {
   for (const auto& request : requests)
     if (auto fine = check_documents(c, in.reader->record(), in.vectors, request.documents); !fine) co_return fine;
   if (!in.schema->strict()) co_return result<void>();
+  if (const auto bytes = measured_token_bytes(*in.schema->strict(), requests); bytes != 0)
+    if (const auto room = co_await c.scope.reserve_input(bytes); !room) co_return room;
   const strict_request asked = strict_writes{requests};
   if (const auto allowed = co_await admit_strictly(c, in, asked, timeout_s); !allowed) co_return allowed;
   std::set<request_kind> measured;

@@ -2,9 +2,11 @@
 
 #include <algorithm>
 #include <cmath>
+#include <map>
 
 #include "base/text_out.hpp"
 #include "net/qdrant/strict_filters.hpp"
+#include "storage/text/bm25_vectors.hpp"
 
 namespace waggle::qdrant {
 namespace {
@@ -43,14 +45,38 @@ result<void> check_needs(const index_needs& needs, const strict_limits::permissi
   return forbidden_by(unindexed.setting, *needs.missing(), help);
 }
 
+/// Makes the sparse vectors that have a limit, only to check them: a batch is refused before its first write.
+template <class Check>
+result<void> check_sparse_documents(std::span<const ops::point_document> documents, const ops::vector_catalog& vectors,
+                                    const strict_limits& limits, const Check& check) {
+  std::map<std::string_view, result<bm25_vectors>> models;  // by options
+  for (const auto& one : documents) {
+    if (!limits.sparse_lengths.contains(one.vector)) continue;
+    const auto target = vectors.require(one.vector, "vector");
+    if (!target || (*target)->space.layout.kind != vector_kind::sparse) continue;
+    const auto& options = one.source.options;
+    if (!models.contains(options)) models.emplace(options, bm25_vectors::make(options));
+    const auto& model = models.at(options);
+    if (!model) return model.error();
+    auto made = model->embed(one.source.text, text_analyzer::input::document);
+    if (!made) return made.error();
+    made->name = one.vector;
+    if (auto fine = check(*made); !fine) return fine;
+  }
+  return {};
+}
+
 }  // namespace
 
 result<void> strict_checks::check(const strict_request& request, const ops::vector_catalog& vectors) const {
   if (const auto* searches = std::get_if<strict_searches>(&request)) return check_searches(*searches, vectors);
   if (const auto* listing = std::get_if<strict_listing>(&request)) return check_listing(*listing);
+  const auto check_length = [this](const named_vector& made) { return check_lengths({&made, 1}); };
   if (const auto* batch = std::get_if<strict_writes>(&request))
-    for (const auto& write : batch->writes)
+    for (const auto& write : batch->writes) {
       if (auto fine = check_write(write); !fine) return fine;
+      if (auto fine = check_sparse_documents(write.documents, vectors, limits_, check_length); !fine) return fine;
+    }
   return {};
 }
 

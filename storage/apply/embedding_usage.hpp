@@ -15,9 +15,10 @@ inline embedded_sizes without_failed(embedded_sizes sizes, const write_outcome& 
   return sizes;
 }
 
-/// `places` has each item's position in the request, in the order of the log entry.
+/// `places` has each item's position in the request, in the order of the log entry. An entry without items pays for
+/// all.
 inline embedded_sizes in_entry_order(const embedded_sizes& sizes, const std::vector<std::size_t>& places) {
-  if (sizes.empty()) return {};
+  if (sizes.empty() || places.empty()) return sizes;
   embedded_sizes ordered;
   ordered.reserve(places.size());
   for (const auto place : places) ordered.push_back(place < sizes.size() ? sizes[place] : 0);

@@ -113,3 +113,16 @@ def test_a_bad_document_fails_the_whole_request(docs, name, given, status, named
         answer = docs.request("POST", f"{POINTS}/{path}", body)
         assert answer.status == status and named in answer.json()["status"]["error"], answer
     assert docs.ids("scroll", {}) == []
+
+
+def test_strict_mode_limits_the_vectors_of_documents(api):
+    strict = {"enabled": True, "sparse_config": {"words": {"max_length": 2}}}
+    api.collection(sparse_vectors={"words": {}, "free": {}}, strict_mode_config=strict)
+    two, three = document("the bee, the bees and the wax"), document("bee wax comb")
+    fits = {"points": [{"id": 1, "vector": {"words": two, "free": three}}]}
+    long = {"points": [{"id": 1, "vector": {"words": three}}]}
+    batch = {"operations": [{"upsert": fits}, {"upsert": long}]}
+    for method, path, body in (("PUT", "", long), ("PUT", "/vectors", long), ("POST", "/batch", batch)):
+        assert "limit of 2 indices, but 3" in api.refused(method, POINTS + path, body)["message"]
+    assert api.ids("scroll", {}) == []
+    api.ok("PUT", POINTS, fits)

@@ -87,7 +87,6 @@ std::string fused_report(const fused_run& run) {
   result_writer out;
   auto& w = out.json().key("results").begin_array();
   for (const auto& one : fused) {
-    if (!out.has_room()) break;
     const auto& hit = run.lists[one.list][one.rank];
     w.begin_object().member("id", hit.id).member("score", one.score).member_raw("payload", hit.payload).end_object();
   }

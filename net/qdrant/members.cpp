@@ -106,14 +106,6 @@ std::vector<member_rule> make_member_rules() {
        {delete_payload},
        selectors,
        "is supported only when deleting payload keys; use points/payload/delete"},
-      {"with_prefetch_scores",
-       {},
-       {},
-       searches,
-       "is not supported; send the prefetches as a batch to see their scores",
-       true},
-      {"max_sparse_dims", {}, {}, {nested}, "is not supported, because sparse search is exact; remove it", true},
-      {"on_error", {}, {}, {nested}, "must be fail_batch; send the queries one by one to get the error of each", true},
       {"payloads", {"payload"}, {point_columns}, {}},
   };
 }
@@ -151,7 +143,6 @@ const member_rule* find_member_rule(std::string_view name) {
 /// Clients send such values for options that are not set.
 bool is_unset(const member_rule& rule, const json_value& value) {
   if (value.is_bool()) return !value.as_bool();
-  if (rule.name == "on_error" && value.is_string()) return value.as_string() == "fail_batch";
   if (rule.name == "offset" && value.is_number()) return value.as_double() == 0;
   if (rule.name == "filter" && (value.is_object() || value.is_array())) return value.size() == 0;
   return value.is_null();

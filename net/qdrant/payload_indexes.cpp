@@ -10,16 +10,13 @@
 namespace waggle::qdrant {
 namespace {
 
-/// Options that are not checked here only tune how Qdrant stores an index; they change no result.
+/// Options that are not checked here are stored as they are.
 result<std::string> read_schema(const json_value& schema) {
   const auto type = index_type_of(schema);
   if (type == index_type::none)
     return failure::validation(
         "field_schema",
         "must be keyword, integer, float, bool, geo, text, datetime or uuid, or an object with such a type");
-  if (!schema["nested"].missing())
-    return unsupported("field_schema.nested",
-                       "is not supported; remove it, and test single elements with a `nested` condition");
   if (type == index_type::text) {
     if (!schema["stop_words"].missing())
       return failure::validation("field_schema.stop_words", "would be ignored; send it as `stopwords`");

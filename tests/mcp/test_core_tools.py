@@ -38,7 +38,7 @@ def test_the_list_is_short_and_every_array_has_items(core, mcp):
     assert len(json.dumps(core.call("tools/list"), separators=(",", ":"))) < 6000, "2,000 tokens of three bytes"
     arrays = [*arrays_in(core.tools()), *arrays_in(mcp.tools())]
     assert len(arrays) > 40 and [one for one in arrays if "items" not in one] == []
-    assert Mcp(mcp.client, path="/mcp?tools=cor").send("tools/list").status == 400
+    assert Mcp(mcp.client, path="/mcp?tools=cor").tools() == mcp.tools()
 
 
 @pytest.mark.parametrize("transport", ["http", "stdio"])
@@ -145,6 +145,7 @@ def test_rights_and_tenants(world):
         (agent("READ_ONLY"), READS),
         (agent("MCP"), [*READS, "upsert_points"]),
         (agent("ADMIN", functions=["get_vector"]), ["get_point"]),
+        (agent("MCP", functions=["get_vector"]), ["get_point"]),
     ]:
         assert list(key.tools()) == allowed
         for tool, arguments in calls.items():

@@ -182,3 +182,10 @@ def test_no_name_means_another_route(filled):
             filled.use(tool, **arguments)
         assert refused.value.data["code"] == "COLLECTION_NOT_FOUND"
     assert "empty1" in filled.use("list_empty_collections")["collections"]
+
+
+def test_search_extra_returns_results_beyond_a_mebibyte(mcp):
+    for n in range(40):
+        mcp.client.ok("POST", "/insert", {"collection": "large", "text": f"bee {n}", "metadata": {"pad": "x" * 30_000}})
+    found = mcp.use("search_extra", collection="large", query="bee", strategies=["basic"], max_results=40)
+    assert len(found["results"]) == 40 and "truncated" not in found

@@ -104,18 +104,20 @@ def test_a_tenant_filter_can_be_required(client, m):
         client.query_points("docs", [1.0, 0.0])
 
 
-def test_the_others_are_refused_by_name(client, m):
+def test_members_without_an_effect_are_accepted(client, m):
     words, pruned = m.SparseVector(indices=[1, 2], values=[1, 2]), m.SearchParams(max_sparse_dims=1)
-    calls = {
-        "with_prefetch_scores": lambda: client.query_points("docs", [1.0, 0.0], with_prefetch_scores=True),
-        "on_error": lambda: client.query_batch_points("docs", [m.QueryRequest(query=1)], on_error="fail_query"),
-        "max_sparse_dims": lambda: client.query_points("docs", words, using="words", search_params=pruned),
-        "query.text": lambda: client.query_points("docs", m.TextQuery(text="comb"), using="name"),
-        "nested": lambda: client.create_payload_index("docs", "a[].b", m.GeoIndexParams(type="geo", nested="a")),
-    }
-    for member, call in calls.items():
-        with pytest.raises(Exception, match=f"(?s)(501|UNIMPLEMENTED).*{member}"):
-            call()
+    client.update_vectors("docs", [m.PointVectors(id=1, vector={"words": words})])
+    assert client.query_points("docs", words, using="words", search_params=pruned).points[0].score == 5
+    assert client.query_points("docs", [1.0, 0.0], with_prefetch_scores=True).points[0].id == 3
+    batch = [m.QueryRequest(query=[1.0, 0.0])]
+    assert client.query_batch_points("docs", batch, on_error="fail_query")[0].points[0].id == 3
+    client.create_payload_index("docs", "a[].b", m.GeoIndexParams(type="geo", nested="a"))
+    assert client.get_collection("docs").payload_schema["a[].b"].params.nested == "a"
+
+
+def test_a_text_query_needs_a_model(client, m):
+    with pytest.raises(Exception, match=r"(?s)(501|UNIMPLEMENTED).*query\.text"):
+        client.query_points("docs", m.TextQuery(text="comb"), using="name")
 
 
 def test_documents_need_no_model_in_the_client(client, m):

@@ -143,9 +143,10 @@ def test_emptiness_is_the_same_with_and_without_an_index(api, tmp_path, schema):
         assert api.ids("scroll", {"filter": {"must": [{"key": "p[].q", "is_empty": wanted}]}}) == [int(wanted)]
 
 
-def test_an_option_is_refused_only_if_it_would_change_a_filter(api):
+def test_options_without_an_effect_are_stored(api):
     api.collection()
     index = {"field_name": "p[].t", "field_schema": {"type": "text", "scoring": True}}
     api.ok("PUT", f"{DOCS}/index", index)
     index["field_schema"]["nested"] = "p"
-    assert "field_schema.nested" in api.refused("PUT", f"{DOCS}/index", index, 501, "NOT_IMPLEMENTED")["message"]
+    api.ok("PUT", f"{DOCS}/index", index)
+    assert api.ok("GET", DOCS)["payload_schema"]["p[].t"]["params"]["nested"] == "p"

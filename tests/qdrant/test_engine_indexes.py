@@ -3,6 +3,7 @@
 import uuid
 
 import pytest
+
 from edge_engine import EdgeCollection, engine
 
 DOCS = "/collections/docs"

@@ -132,7 +132,10 @@ def rest_request(method: str, path: str, operation: Any, size: int) -> Request:
     body = operation.get("requestBody", {}).get("content", {}).get("application/json", {}).get("example")
     function = operation["x-waggle-function"]
     if body and "search" in function and body.keys() & {"query", "vector"}:
-        body = {**body, "k" if "k" in body else "limit": 1, "params": {"hnsw_ef": min(size, 4096)}}
+        ef = min(size, 4096)
+        refuses_aliases = re.fullmatch("/collections/[^/]+/query", path)
+        width: dict[str, Any] = {"ef": ef} if refuses_aliases else {"params": {"hnsw_ef": ef}}
+        body = {**body, "k" if "k" in body else "limit": 1, **width}
     if function == "backup.upload":
         body = {"collections": [enlarge({**body["collections"][0], "dimension": DIMENSION}, size)]}
     elif function != "graphql":

@@ -74,8 +74,8 @@ def stable(value):
 
 
 class Recorder:
-    def __init__(self, world, grpc):
-        self.node, self.grpc, user = world.node, grpc, world.users["acme"]
+    def __init__(self, world, grpc_port):
+        self.node, self.grpc_port, user = world.node, grpc_port, world.users["acme"]
         self.keys = {
             "admin": world.keys["acme"],
             "reader": world.hub.key(user, "READ_ONLY"),
@@ -88,7 +88,9 @@ class Recorder:
 
     def record(self, group):
         self.last_usage = None
-        rows = {name: self.run(name, case) for name, case in cases_of(group).items()}
+        # The node closes a connection that has been idle during other groups.
+        with Connection(self.grpc_port) as self.grpc:
+            rows = {name: self.run(name, case) for name, case in cases_of(group).items()}
         # The log is written in order, and a change is in it before it is answered.
         self.admin.ok("DELETE", "/qdrant/collections/absent")
         for record in map(json.loads, self.node.audit_lines()):
@@ -160,6 +162,4 @@ def recording(directory):
         port, providers = free_port(), providers_setting(directory, models.embedder(), models.reranker())
         settings = hub.settings(**SETTINGS, **providers, **{"qdrant.grpc_listen": f"127.0.0.1:{port}"})
         with Node(directory / "node", settings, hub.environment) as node:
-            world = World(hub, node.start())
-            with Connection(port) as grpc:
-                yield Recorder(world, grpc)
+            yield Recorder(World(hub, node.start()), port)

@@ -5,6 +5,7 @@
 #include <concepts>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "base/packed_floats.hpp"
 #include "base/text_out.hpp"

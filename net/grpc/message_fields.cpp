@@ -12,7 +12,7 @@ message_fields::message_fields(const message& type, std::string_view bytes) {
     std::size_t at = 0;
     while (at < count_ && set_[at].definition != &*f) ++at;
     if (f->is_list())
-      set_[at] = {&*f, 0, at < count_ ? set_[at].begin : begin, bytes.data()};
+      set_[at] = {&*f, 0, at < count_ ? set_[at].begin : begin, bytes.begin()};
     else
       set_[at] = {&*f, given.bits, given.bytes.begin(), given.bytes.end()};
     count_ = std::max(count_, at + 1);

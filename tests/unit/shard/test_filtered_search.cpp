@@ -188,6 +188,9 @@ TEST_CASE("where a fifth of many rows matches, a walk looks at matches alone; ex
   shard_and_model s(metric::euclidean, 8, 1000);
   fill_graph(s, 20'000);
   const auto fifth = filter_of(R"({"must":[{"key":"n","range":{"lt":4000}}]})");
+  // A search builds a column for a limited time, so its plan would depend on the machine.
+  const auto first = filter_of(R"({"must":[{"key":"n","range":{"lt":1}}]})");
+  REQUIRE(s.core.publish()->count(&first) == 1);
   const system_clock time;
   for (const std::size_t dead : {0, 100}) {
     for (std::size_t n = 0; n < dead; ++n) s.erase("p" + std::to_string(n));

@@ -14,7 +14,7 @@
 #include "net/grpc/response_encoder.hpp"
 #include "net/grpc/status.hpp"
 #include "net/http/target.hpp"
-#include "tests/support/grpc_decoding.hpp"
+#include "tests/qdrant_grpc/grpc_decoding.hpp"
 
 using namespace waggle;
 using namespace waggle::grpc;

@@ -13,7 +13,7 @@
 #include "base/text_out.hpp"
 #include "net/grpc/request_decoder.hpp"
 #include "net/grpc/response_encoder.hpp"
-#include "tests/support/grpc_decoding.hpp"
+#include "tests/qdrant_grpc/grpc_decoding.hpp"
 
 namespace {
 using namespace waggle;

@@ -12,7 +12,7 @@
 #include "storage/index/vector_block.hpp"
 #include "storage/text/analyzer.hpp"
 #include "storage/text/bm25.hpp"
-#include "tests/support/dot_sparse.hpp"
+#include "tests/unit/text/dot_sparse.hpp"
 
 namespace waggle::test {
 

@@ -13,7 +13,7 @@
 #include "storage/text/bm25.hpp"
 #include "storage/text/phrases.hpp"
 #include "storage/text/word_lists.hpp"
-#include "tests/support/dot_sparse.hpp"
+#include "tests/unit/text/dot_sparse.hpp"
 
 using namespace waggle;
 

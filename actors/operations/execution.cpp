@@ -18,7 +18,7 @@ result<void> deliver(call_context& scope, const query_request& plan, query_resul
 }
 
 void note_limit(call_context& scope, const query_request& plan) {
-  if (plan.dialect == query_dialect::native) scope.asked_for(plan.reorders() ? plan.candidates : plan.root.limit);
+  if (plan.dialect == query_dialect::native) scope.asked_for(plan.rerank ? plan.candidates : plan.root.limit);
 }
 
 result<void> find_and_deliver(call_context& scope, const collection_reader& reader, const query_request& plan,
@@ -67,7 +67,7 @@ reply<void> execute_in_stages(context& c, const collection_reader& reader, query
     vector.layout = step->target.space.layout;
     vector.values = std::move(*values);
   }
-  if (!plan.reorders()) co_return co_await find_in_job(c, reader, plan, sink);
+  if (!plan.rerank) co_return co_await find_in_job(c, reader, plan, sink);
 
   query_result candidates;
   const result_sink keep = [&](query_result& found) {
@@ -76,8 +76,7 @@ reply<void> execute_in_stages(context& c, const collection_reader& reader, query
     return c.scope.reserve_answer(floats * sizeof(float));
   };
   if (const auto found = co_await find_in_job(c, reader, plan, keep); !found) co_return found;
-  result<std::vector<float>> scores = std::vector<float>();
-  if (plan.rerank) scores = co_await rerank_scores(c, *plan.rerank, candidates.points);
+  const auto scores = co_await rerank_scores(c, *plan.rerank, candidates.points);
   if (!scores) co_return scores.error();
   auto finishing = c.db.compute(c.scope, [&] {
     auto found = reorder(candidates, *scores, plan);
@@ -90,7 +89,7 @@ reply<void> execute_in_stages(context& c, const collection_reader& reader, query
 
 reply<void> execute(context& c, const collection_reader& reader, query_request& plan, const result_sink& sink) {
   note_limit(c.scope, plan);
-  if (plan.reorders() || step_to_embed(plan.root) != nullptr) return execute_in_stages(c, reader, plan, sink);
+  if (plan.rerank || step_to_embed(plan.root) != nullptr) return execute_in_stages(c, reader, plan, sink);
   return find_in_job(c, reader, plan, sink);
 }
 

@@ -5,22 +5,31 @@
 
 #include "actors/operations/diversity.hpp"
 #include "actors/operations/groups.hpp"
+#include "actors/operations/page_rounds.hpp"
+#include "base/limits.hpp"
 #include "base/work_limit.hpp"
 #include "storage/shard/stored_vectors.hpp"
 
 namespace waggle::ops {
 namespace {
 
+// The limits of the first rounds. They hold the default page, and cost about as much as a search for that alone.
+constexpr std::size_t first_round_groups = limits::search_limit_default, first_round_diverse = 50;
+
+query_step with_limit(query_step step, std::size_t limit) {
+  step.limit = limit;
+  return step;
+}
+
 /// One long document may supply all of the best points. The best of the next groups then replace the last of those.
-result<void> cover_groups(scored_points& best, shard_view::views shards, const query_request& plan,
+result<void> cover_groups(scored_points& best, shard_view::views shards, const query_request& plan, std::size_t wanted,
                           const run_options& options) {
-  const auto wanted = plan.root.limit;
   if (best.size() < plan.candidates) return {};
   auto shares = *plan.groups;
   shares.size = std::clamp<std::size_t>(plan.candidates / wanted, 1, shares.size);
   const auto present = group_points(best, shares, wanted);
   if (present.size() == wanted) return {};
-  const auto groups = find_groups(shards, plan.root, shares, 0, options);
+  const auto groups = find_groups(shards, with_limit(plan.root, wanted), shares, 0, options);
   if (!groups) return groups.error();
 
   std::unordered_set<std::string_view> known_groups, known_ids, needed;
@@ -49,44 +58,116 @@ result<void> cover_groups(scored_points& best, shard_view::views shards, const q
 /// More candidates for a later page would reorder the earlier ones. So a page may be short only if it is the last.
 result<void> check_page_of_groups(const scored_points& candidates, shard_view::views shards, const query_request& plan,
                                   const run_options& options) {
-  if (plan.offset == 0 || candidates.size() < plan.candidates) return {};
+  if (candidates.size() < plan.candidates) return {};
   auto heads = *plan.groups;
   heads.size = 1;
   const auto end = plan.offset + plan.root.limit, present = group_points(candidates, heads, end).size();
   if (present == end) return {};
-  auto further = plan.root;
-  further.limit = std::max(present, plan.offset) + 1;
-  const auto groups = find_groups(shards, further, heads, 0, options);
+  const auto further = std::max(present, plan.offset) + 1;
+  const auto groups = find_groups(shards, with_limit(plan.root, further), heads, 0, options);
   if (!groups) return groups.error();
-  if (groups->size() < further.limit) return {};
-  return failure::validation("offset", "reaches beyond the " + std::to_string(present) + " groups of the " +
-                                           std::to_string(plan.candidates) + " candidates; start at 0 with a larger " +
-                                           (plan.rerank ? "`limit` or `rerank.candidates`" : "`limit`"));
+  if (groups->size() < further) return {};
+  return failure::validation(plan.offset == 0 ? "limit" : "offset",
+                             "reaches beyond the " + std::to_string(present) + " groups of the " +
+                                 std::to_string(plan.candidates) +
+                                 " candidates; start at 0 with a larger `rerank.candidates`");
 }
 
-result<scored_points> find_candidates(query_run& run, const query_request& plan) {
-  auto step = plan.root;
-  step.limit = plan.candidates;
-  return run.page(step, 0);
-}
+/// Finds the points of one plan.
+class point_search {
+ public:
+  point_search(shard_view::views shards, const query_request& plan, const memory_request& reserve)
+      : shards_(shards),
+        plan_(plan),
+        options_{plan.reads_vectors(), plan.dialect, plan.explain, &reserve},
+        run_(shards, options_) {}
+
+  result<query_result> find() {
+    if (plan_.groups && !plan_.rerank) {
+      auto found = page_of_groups();
+      if (!found) return found.error();
+      return query_result{{}, std::move(*found), std::move(run_.explain())};
+    }
+    auto points = plan_.rerank ? candidates_to_rerank() : page_of_points();
+    if (!points) return points.error();
+    return query_result{std::move(*points), {}, std::move(run_.explain())};
+  }
+
+ private:
+  /// Without a stage that reorders, a plan's `candidates` are those of its first round.
+  result<scored_points> page_of_points() {
+    if (plan_.diversity) return diverse_page(first_round_diverse, &query_result::points);
+    if (plan_.candidates == 0) return run_.page(plan_.root, plan_.offset);
+    const auto round = [this](std::size_t limit) { return run_.unpaged(with_limit(plan_.root, limit)); };
+    return page_rounds<scored_point>(plan_.candidates, plan_.root.fuses()).page(plan_.offset, plan_.root.limit, round);
+  }
+
+  result<std::vector<point_group>> page_of_groups() {
+    if (plan_.diversity) return diverse_page(first_round_groups, &query_result::groups);
+    const auto& root = plan_.root;
+    const bool varies_with_depth = root.fuses() || (root.needs_vectors() && !root.exact);
+    if (plan_.dialect == query_dialect::qdrant || !varies_with_depth)
+      return find_groups(shards_, root, *plan_.groups, plan_.offset, options_);
+    const auto round = [this](std::size_t limit) {
+      return find_groups(shards_, with_limit(plan_.root, limit), *plan_.groups, 0, options_);
+    };
+    return page_rounds<point_group>(first_round_groups, root.fuses()).page(plan_.offset, root.limit, round);
+  }
+
+  template <class Item>
+  result<std::vector<Item>> diverse_page(std::size_t first_limit, std::vector<Item> query_result::* items) {
+    const auto round = [this, items](std::size_t limit) -> result<std::vector<Item>> {
+      auto found = diverse_round(std::min(limit, plan_.candidates));
+      if (!found) return found.error();
+      return std::move((*found).*items);
+    };
+    return page_rounds<Item>(first_limit, false).page(plan_.offset, plan_.root.limit, round);
+  }
+
+  result<query_result> diverse_round(std::size_t limit) {
+    constexpr std::size_t candidates_min = 100;
+    const auto points = plan_.groups ? limit * plan_.groups->size : limit;
+    auto round = plan_;
+    round.offset = 0;
+    round.root.limit = std::min(limit, plan_.offset + plan_.root.limit);
+    round.candidates = std::min(std::max(2 * points, candidates_min), plan_.candidates);
+    auto found = candidates(round, limit);
+    if (!found) return found.error();
+    const std::size_t floats = found->size() * plan_.diversity->target.space.layout.dimension;
+    if (const auto room = (*options_.reserve)(floats * sizeof(float)); !room) return room.error();
+    return reorder({std::move(*found), {}, {}}, {}, round);
+  }
+
+  /// One round, because each candidate costs a model call, and a second round would unsort the scores.
+  result<scored_points> candidates_to_rerank() {
+    if (!plan_.groups) return candidates(plan_, 0);
+    const auto covered = std::max(plan_.candidates / (2 * plan_.groups->size), first_round_groups);
+    auto found = candidates(plan_, std::min(covered, plan_.candidates));
+    if (!found) return found;
+    if (const auto whole = check_page_of_groups(*found, shards_, plan_, options_); !whole) return whole.error();
+    return found;
+  }
+
+  result<scored_points> candidates(const query_request& plan, std::size_t covered_groups) {
+    const std::size_t held_dimension = plan.diversity ? plan.diversity->target.space.layout.dimension : 0;
+    if (const auto fits = check_vectors_held("diversity", plan.candidates, held_dimension); !fits) return fits.error();
+    auto found = run_.unpaged(with_limit(plan.root, plan.candidates));
+    if (!found || !plan.groups) return found;
+    if (const auto covered = cover_groups(*found, shards_, plan, covered_groups, options_); !covered)
+      return covered.error();
+    return found;
+  }
+
+  shard_view::views shards_;
+  const query_request& plan_;
+  run_options options_;
+  query_run run_;
+};
 
 }  // namespace
 
 result<query_result> find_points(shard_view::views shards, const query_request& plan, const memory_request& reserve) {
-  const run_options options{plan.reads_vectors(), plan.dialect, plan.explain, &reserve};
-  if (plan.groups && !plan.reorders()) {
-    auto groups = find_groups(shards, plan.root, *plan.groups, plan.offset, options);
-    if (!groups) return groups.error();
-    return query_result{.groups = std::move(*groups)};
-  }
-  query_run run(shards, options);
-  auto points = plan.reorders() ? find_candidates(run, plan) : run.page(plan.root, plan.offset);
-  if (!points) return points.error();
-  if (plan.groups) {
-    if (const auto covered = cover_groups(*points, shards, plan, options); !covered) return covered.error();
-    if (const auto whole = check_page_of_groups(*points, shards, plan, options); !whole) return whole.error();
-  }
-  return query_result{std::move(*points), {}, std::move(run.explain())};
+  return point_search(shards, plan, reserve).find();
 }
 
 result<std::vector<std::string>> texts_to_rerank(const scored_points& candidates, const std::string& field) {

@@ -9,7 +9,7 @@
 
 namespace waggle::ops {
 
-/// Runs the tree of steps. The result is the answer, or the candidates of a plan that `reorders`.
+/// Runs the tree of steps. The result is the answer, or the candidates of a plan that reranks.
 result<query_result> find_points(shard_view::views shards, const query_request& plan, const memory_request& reserve);
 
 /// VALIDATION_ERROR if a candidate has no text.

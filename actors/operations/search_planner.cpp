@@ -27,11 +27,14 @@ class search_planner {
     plan.root.threshold = request_.threshold;
     if (!request_.accept.matches_all()) plan.root.accept = request_.accept.for_vector(schema().vector_name());
     if (auto planned = root_step(plan.mode, plan.root); !planned) return planned;
+    // The compatibility routes fuse as deep as their limit, as released.
+    if (request_.needs_model && plan.root.fuses() && plan.candidates == 0) plan.candidates = first_fused_candidates;
     return request_.diversity > 0 ? add_diversity(plan) : result<void>();
   }
 
  private:
   using kind = query_step::kind;
+  static constexpr std::size_t first_fused_candidates = 20;
 
   /// Most searches do without it, and all cores share its reference count.
   const collection_schema& schema() const {
@@ -148,7 +151,7 @@ class search_planner {
     step.prefetch.resize(2);
     auto &near = step.prefetch.front(), &words = step.prefetch.back();
     near.accept = words.accept = step.accept;
-    // Fused scores depend on the page. Only the compatibility routes, whose vector side may be word hashes, bound them.
+    // Fused scores vary with depth. Only the compatibility routes, whose vector side may be word hashes, bound them.
     if (request_.needs_model) near.threshold.swap(step.threshold);
     near.limit = options.dense_k;
     words.limit = options.sparse_k;
@@ -162,7 +165,7 @@ class search_planner {
     if (target.space.layout.kind != vector_kind::dense || target.space.layout.dimension == 0)
       return failure::validation("diversity", "compares dense vectors; search by one, or remove it");
     plan.diversity = diversity_stage{request_.diversity, target};
-    return check_vectors_held("diversity", plan.candidates, target.space.layout.dimension);
+    return {};
   }
 
   const search_request& request_;

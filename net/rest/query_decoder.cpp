@@ -59,12 +59,11 @@ std::optional<ops::grouping> read_group_by(decoder& fields) {
   return std::nullopt;
 }
 
-/// The number of candidates does not depend on the offset, so that pages do not overlap.
 void read_diversity(decoder& fields, ops::search_request& request) {
-  constexpr std::size_t candidates_min = 100, candidates_max = 2000;
+  constexpr std::size_t candidates_max = 2000;
   request.diversity = read_fraction(fields, "diversity").value_or(0);
   if (request.diversity == 0 || request.rerank) return;
-  request.candidates = std::clamp(2 * request.points_of_page(), candidates_min, candidates_max);
+  request.candidates = candidates_max;
   if (request.offset + request.limit > request.candidates)
     fields.refuse(request.offset == 0 ? "limit" : "offset",
                   "reaches beyond the " + std::to_string(request.candidates) + " candidates of `diversity`; lower it");

@@ -125,7 +125,10 @@ void read_rerank(decoder& fields, std::size_t limit_max, search_request& request
   auto& options = request.rerank.emplace();
   options.query = request.text;
   const auto most = std::min(candidates_max, limit_max);
-  request.candidates = std::min(std::max(candidates_default, request.points_of_page()), most);
+  // All pages of a query must have the same candidates. On the compatibility routes they grow with the limit.
+  const auto default_page = limits::search_limit_default * (request.groups ? request.groups->size : 1);
+  const auto page = request.needs_model ? default_page : request.points_of_page();
+  request.candidates = std::min(std::max(candidates_default, page), most);
   if (given.is_object()) {
     for (const auto [name, value] : given.as_object())
       if (name != "provider" && name != "candidates" && name != "field" && name != "query")

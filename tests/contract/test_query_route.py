@@ -42,7 +42,7 @@ def models():
 @pytest.fixture(scope="module")
 def client(tmp_path_factory, models):
     settings = providers_setting(tmp_path_factory.mktemp("models"), models.embedder(), models.reranker())
-    with Node(tmp_path_factory.mktemp("node"), settings) as node:
+    with Node(tmp_path_factory.mktemp("node"), settings | {"limits.max_search_limit": 5000}) as node:
         client = node.start().client()
         client.ok("POST", "/collections", {"name": "docs", "dimension": 3, "embedding_provider": "bm25"})
         points = list(POINTS.values())
@@ -87,12 +87,21 @@ def fused(client, depth, **more):
     return sorted(scores, key=lambda key: (-round(scores[key], 10), key))[:depth]
 
 
+def candidates(client, mode, count):
+    """The hits that a stage reorders. Like the released route, a stage fuses at one depth."""
+    if mode == "hybrid":
+        return query(client, "docs/hybrid_search", query="honey", vector=NEAR, limit=count)
+    return query(client, **MODES[mode], limit=count)
+
+
 def test_each_mode_ranks_as_its_definition_says(client):
     for mode, body in MODES.items():
         assert client.ok("POST", "/collections/docs/query", body)["mode"] == mode
     assert ids(query(client, vector=NEAR, offset=3)) == list(POINTS)[3:13]
     assert ids(query(client, text="honey wax")) == ids(query(client, "docs/search/text", query="honey wax"))
-    assert ids(query(client, **MODES["hybrid"], limit=30)) == fused(client, 30)
+    rounds = list(dict.fromkeys(fused(client, 20) + fused(client, 100)))
+    assert ids(query(client, **MODES["hybrid"], limit=30)) == rounds[:30]
+    assert ids(query(client, "docs/hybrid_search", query="honey", vector=NEAR, limit=30)) == fused(client, 30)
     assert ids(query(client, **MODES["hybrid"], alpha=1, limit=20)) == list(POINTS)[:20]
     by_sparse = query(client, sparse={"indices": [0], "values": [2]}, offset=1, threshold=1620)
     assert [hit["score"] for hit in by_sparse] == [1632, 1626, 1620]
@@ -175,17 +184,19 @@ def test_one_request_fuses_reranks_and_groups(client):
 @pytest.mark.parametrize("mode", MODES)
 def test_a_long_document_does_not_crowd_the_others_out_of_the_candidates(client, models, mode):
     body = {**MODES[mode], "group_by": "parent_id", "limit": 5}
-    candidates = ids(query(client, **MODES[mode], limit=50))[:46] + ids(query(client, **body))[1:]
+    best = query(client, **body | {"limit": 25})
+    covering = ids(candidates(client, mode, 50))[:26] + ids(best)[1:]
     models.calls.clear()
     found = query(client, **body, rerank={"query": "honey"})
-    assert members(found) == flat(grouped(reranked(candidates), 1)) and len(found) == 5
+    assert members(found) == flat(grouped(reranked(covering), 1)[:5]) and len(found) == 5
     assert sum(len(call["documents"]) for call in models.calls) == 50
-    assert {hit["group"] for hit in query(client, **body, diversity=0.5)} == {hit["group"] for hit in found}
+    diverse = query(client, **body | {"limit": 10}, diversity=0.5)
+    assert {hit["group"] for hit in diverse} == {hit["group"] for hit in best[:10]}
 
 
 @pytest.mark.parametrize("mode", MODES)
 def test_diversity_is_maximal_marginal_relevance(client, mode):
-    scores = {hit["id"]: hit["score"] for hit in query(client, **MODES[mode], limit=100)}
+    scores = {hit["id"]: hit["score"] for hit in candidates(client, mode, 100)}
     low, high, picked = min(scores.values()), max(scores.values()), list(scores)[:1]
 
     def gain(key):
@@ -220,7 +231,7 @@ def test_diversity_is_maximal_marginal_relevance(client, mode):
         ({"group_size": 2}, "group_size"),
         ({"group_by": "a["}, "group_by"),
         ({"diversity": 2}, "diversity"),
-        ({"diversity": 0.5, "offset": 95}, "offset"),
+        ({"diversity": 0.5, "offset": 1995}, "offset"),
         ({"rerank": {"candidates": 5}}, "rerank.candidates"),
         ({"rerank": {"field": "n"}}, "rerank.field"),
         ({"with_payload": "content"}, "with_payload"),
@@ -236,18 +247,21 @@ def test_what_would_not_be_used_is_refused(client, body, field):
 @pytest.mark.parametrize("stage", [{}, {"rerank": {"query": "honey"}}, {"diversity": 0.5}])
 def test_a_page_of_groups_is_whole_or_refused(client, mode, stage):
     points = [
-        {"id": n, "vector": [1, n / 50, 0], "text": "honey" + " x" * n, "payload": {"doc": n // 10}} for n in range(200)
+        {"id": n, "vector": [1, n / 50, 0], "text": "honey" + " x" * n, "payload": {"doc": n // 10}} for n in range(400)
     ]
     client.ok("POST", "/collections/tens/points", {"points": points})
     body, seen = {**MODES[mode], **stage, "group_by": "doc", "limit": 5}, []
-    covered = 5 if "rerank" in stage else 10 if stage else 20
+    covered = 25 if "rerank" in stage else 40
     for offset in range(0, covered, 5):
         seen += [hit["group"] for hit in query(client, "tens/query", **body, offset=offset)]
     assert sorted(seen) == list(range(covered))
-    for offset in range(covered - 1, 20, 5) if stage else ():
-        assert client.post("/collections/tens/query", body | {"offset": offset}).json()["details"]["field"] == "offset"
-    assert query(client, "tens/query", **body, offset=20) == []
-    assert len(query(client, "tens/query", **body | {"limit": 20}, offset=17)) == 3
+    assert query(client, "tens/query", **body, offset=40) == []
+    if "rerank" in stage:
+        beyond = [("offset", offset) for offset in range(covered - 1, 40, 5)] + [("limit", covered + 1)]
+        for field, value in beyond:
+            assert client.post("/collections/tens/query", body | {field: value}).json()["details"]["field"] == field
+        body["rerank"] = stage["rerank"] | {"candidates": 80}
+    assert len(query(client, "tens/query", **body | {"limit": 20}, offset=37)) == 3
 
 
 @pytest.mark.parametrize("values", [[False, True, 0.5, "a"], [True, 0.5, False, 7], [0.5, 1.5, True, False]])

@@ -14,6 +14,7 @@
 #include "base/text_out.hpp"
 #include "base/work_limit.hpp"
 #include "storage/text/field_analyzer.hpp"
+#include "storage/text/qdrant_tokens.hpp"
 #include "storage/text/stopwords.hpp"
 #include "storage/text/token_steps.hpp"
 
@@ -171,7 +172,7 @@ result<bm25_vectors> bm25_vectors::make(std::string_view options) {
   if (!text) return text.error();
   const auto schema = schema_parser.parse(*text);
   if (!schema) return schema.error();
-  auto analyzer = make_field_analyzer(*schema);
+  auto analyzer = make_analyzer_with(*schema, {fold_like_qdrant, stem_like_qdrant});
   if (!analyzer) return about_options(analyzer.error());
   made.analyzer_ = std::move(*analyzer);
   if (std::uint64_t shortest = 0; (*root)["min_token_len"].get_uint64(shortest)) made.shortest_prefix_ = shortest;

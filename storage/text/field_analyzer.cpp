@@ -29,6 +29,7 @@ struct analyzer_options {
   std::vector<const std::vector<std::string>*> built_in_stopwords;
   std::string stemmer_language;  ///< empty: no stemming
   std::string language;          ///< empty: no rules of a language
+  token_rules rules{};
 };
 
 failure invalid_option(std::string_view name, std::string_view reason) {
@@ -210,7 +211,7 @@ class field_analyzer final : public text_analyzer {
 
   /// Returns false if the token is dropped.
   bool normalize(std::string& token, input kind) const {
-    if (options_.ascii_folding) fold_token_to_ascii(token);
+    if (options_.ascii_folding) options_.rules.fold(token);
     if (options_.lowercase) lowercase_token(token);
     if (!options_.language.empty()) token = without_dot_on_i(without_elision(token));
     if (options_.language == "korean")
@@ -222,7 +223,7 @@ class field_analyzer final : public text_analyzer {
       drop_token_accents(token);
       if (is_stopword(token)) return false;
     }
-    if (!options_.stemmer_language.empty()) stem_token(token, options_.stemmer_language);
+    if (!options_.stemmer_language.empty()) options_.rules.stem(token, options_.stemmer_language);
     std::uint64_t length = 0;
     for (std::size_t i = 0; i < token.size(); ++i) {
       const bool starts_code_point = (static_cast<unsigned char>(token[i]) & 0xc0) != 0x80;
@@ -241,7 +242,12 @@ class field_analyzer final : public text_analyzer {
 }  // namespace
 
 result<std::shared_ptr<const text_analyzer>> make_field_analyzer(const json_value& schema) {
+  return make_analyzer_with(schema, {fold_token_to_ascii, stem_token});
+}
+
+result<std::shared_ptr<const text_analyzer>> make_analyzer_with(const json_value& schema, token_rules rules) {
   analyzer_options options;
+  options.rules = rules;
   // The flags come first: the tokenizer and the stopwords depend on `lowercase`.
   for (const auto read : {read_flags, read_tokenizer, read_token_lengths, read_stopwords, read_language, read_stemmer})
     if (const auto done = read(schema, options); !done) return done.error();

@@ -12,6 +12,6 @@ text_lib = static_library('waggle_text', stopword_lists,
 text_dep = declare_dependency(link_with: text_lib, dependencies: [icu_dep, stemmer_dep, base_dep])
 bm25_vectors_deps = [text_dep, cpp.find_library('murmurhash')]
 bm25_vectors_lib = static_library('waggle_bm25_vectors',
-  custom_target(kwargs: core_unit, output: 'bm25_vectors.unity.cpp', input: ['bm25_vectors.cpp']),
+  custom_target(kwargs: core_unit, output: 'bm25_vectors.unity.cpp', input: ['bm25_vectors.cpp', 'qdrant_tokens.cpp']),
   dependencies: bm25_vectors_deps, include_directories: root_inc)
 bm25_vectors_dep = declare_dependency(link_with: bm25_vectors_lib, dependencies: bm25_vectors_deps)

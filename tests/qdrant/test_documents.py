@@ -1,5 +1,7 @@
 """`Qdrant/bm25` makes the vectors that Qdrant's engine makes. tests/hub/test_document_usage.py has the providers."""
 
+import random
+
 import pytest
 
 from edge_engine import engine, text_options
@@ -13,7 +15,7 @@ TEXTS = [
     "Dass unsere Bienen über die Straße fliegen, ist für Imker schön",
     "Ils ont été voir les abeilles à l'école; café crème",
     "Vosotros sois las abejas; é bom estar e ser açúcar",
-    "Пчелы танцуют и собирают нектар ΟΔΟΣ İstanbul 蜜蜂 🐝 a_b\tc\u00a0d",
+    "Пчелы танцуют и собирают нектар ΟΔΟΣ İstanbul 蜜蜂 🐝 a_b\tc\u00a0d ½ x²",
 ]
 OPTIONS = [
     {},
@@ -49,20 +51,45 @@ def compare_with_engine(docs, texts, options):
     column = [document(text, **options) for text in texts]
     docs.ok("PUT", POINTS, {"batch": {"ids": list(range(len(texts))), "vectors": {"words": column}}})
     expected = [weights(model.embed_document(text)) for text in texts]
-    stored = docs.ok("POST", f"{POINTS}/scroll", {"with_vector": True})["points"]
+    stored = docs.ok("POST", f"{POINTS}/scroll", {"with_vector": True, "limit": len(texts)})["points"]
     for point, theirs, asked in zip(stored, expected, column, strict=True):
         ours = point["vector"]["words"]
         assert dict(zip(ours["indices"], ours["values"], strict=True)) == pytest.approx(theirs), asked
         query = weights(model.embed_query(asked["text"]))
         sums = {n: sum(value * one.get(at, 0) for at, value in query.items()) for n, one in enumerate(expected)}
-        hits = docs.ok("POST", f"{POINTS}/query", {"query": asked, "using": "words"})["points"]
+        hits = docs.ok("POST", f"{POINTS}/query", {"query": asked, "using": "words", "limit": len(texts)})["points"]
         assert {hit["id"]: hit["score"] for hit in hits} == pytest.approx({n: s for n, s in sums.items() if s}, 1e-4)
 
 
 @pytest.mark.parametrize("options", OPTIONS, ids=str)
 def test_vectors_equal_the_engines(docs, options):
-    numerals = [] if "ascii_folding" in options else ["½ x²"]  # ICU folds them differently, as the guide says
-    compare_with_engine(docs, TEXTS + numerals, options)
+    compare_with_engine(docs, TEXTS, options)
+
+
+def test_every_character_is_folded_as_by_the_engine(docs):
+    codes = [*range(0x80, 0x3400), *range(0xA000, 0xAC00), *range(0xF900, 0x10000), *range(0x1D400, 0x1F200)]
+    words = [f"{code}x{chr(code)}" for code in codes]
+    texts = [" ".join(words[start : start + 500]) for start in range(0, len(words), 500)]
+    options = {"tokenizer": "whitespace", "lowercase": False, "ascii_folding": True, "stemmer": {"type": "none"}}
+    compare_with_engine(docs, texts, options)
+
+
+# Letters and suffixes around the rules that Snowball has changed since Qdrant's stemmers were generated.
+WORD_PARTS = {
+    "danish": "a e i y æ ø å 1 1 2 - é q x s t r n g er et hed ig lig løst gd A ll",
+    "finnish": "a e i y ä ö å 1 1 2 - é q x s t n ssa ksi kse ni an ine mpi tta kin A den siin",
+    "french": "a e i u y ë ï gu guë s es ment ement ique ité if euse ir it is ière er é ç nn t qu H par aux",
+    "russian": "ё ё а е и о я н нн т л в ся ем ет ого ейш ость ь й ми вш",
+}
+
+
+@pytest.mark.parametrize("language", WORD_PARTS)
+def test_stems_equal_the_engines(docs, language):
+    rng, parts = random.Random(1), WORD_PARTS[language].split()
+    words = ["".join(rng.choices(parts, k=rng.randint(1, 5))) for _ in range(10_000)]
+    texts = [" ".join(words[start : start + 500]) for start in range(0, len(words), 500)]
+    texts.append("ambiguë ambiguës aiguë naïve maïs Noël ещё зелёный vitamin11 malli2000")
+    compare_with_engine(docs, texts, {"language": language, "tokenizer": "whitespace", "lowercase": False})
 
 
 def test_a_long_text(docs):

@@ -144,6 +144,26 @@ def test_emptiness_is_the_same_with_and_without_an_index(api, tmp_path, schema):
         assert api.ids("scroll", {"filter": {"must": [{"key": "p[].q", "is_empty": wanted}]}}) == [int(wanted)]
 
 
+@pytest.mark.parametrize("nested", [None, "p"])
+def test_a_nested_index_does_not_change_what_is_empty(api, tmp_path, nested):
+    """With one, the engine's `is_empty` tests each element. A `nested` condition gets that answer here."""
+    elements = [[{"q": "a"}], [{"q": "a"}, {}], [{"q": "a"}, {"q": None}], [{"q": "a"}, {"q": []}], [{}], [{"q": []}]]
+    both = Twins(api, tmp_path, [*({"p": one} for one in elements), {"p": []}, {"p": None}, {}], "p[].q", None)
+    whole = {"must": [{"is_empty": {"key": "p[].q"}}]}
+    each = {"must": [{"nested": {"key": "p", "filter": {"must": [{"is_empty": {"key": "q"}}]}}}]}
+    unindexed = both.found(whole), both.found(each)
+    assert unindexed == ([4, 5, 6, 7, 8], [1, 2, 3, 4, 5])
+
+    api.ok("PUT", f"{DOCS}/index", {"field_name": "p[].q", "field_schema": {"type": "keyword", "nested": nested}})
+    both.edge.update("create_field_index", "p[].q", engine().KeywordIndexParams(nested=nested))
+    assert sorted(map(int, both.edge.payloads(whole))) == unindexed[1 if nested else 0]
+    for _ in both.states():
+        for accept, wanted in zip((whole, each), unindexed, strict=True):
+            assert api.ids("scroll", {"filter": accept}) == wanted
+            assert api.ids("query", {"query": [-1, 0], "filter": accept}) == wanted
+            assert api.ids("scroll", {"filter": {"must_not": [accept]}}) == sorted({*range(9)} - {*wanted})
+
+
 def test_options_without_an_effect_are_stored(api):
     api.collection()
     index = {"field_name": "p[].t", "field_schema": {"type": "text", "scoring": True}}

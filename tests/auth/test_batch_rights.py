@@ -118,13 +118,15 @@ def test_a_batch_whose_items_all_fail_is_audited_as_failed(tenants, owner):
 
 
 def test_an_upsert_of_texts_needs_the_function_for_texts(tenants, owner):
-    def upsert(functions, point):
+    def upsert(functions, collection, point):
         client = tenants.key_client(owner, permissions=["READ_WRITE"], allowed_functions=functions)
-        return client.post("/collections/notes/points", {"points": [point]}).status
+        return client.post(f"/collections/{collection}/points", {"points": [point]}).status
 
     dimension = len(owner.ok("POST", "/embed", {"text": "bee"})["embedding"])
-    owner.ok("POST", "/collections", {"name": "notes", "dimension": dimension})
-    assert upsert(["insert_vectors"], {"text": "bee"}) == 403
+    # Without a model, a collection takes either bare texts or the client's vectors.
+    for name in ("notes", "embedded"):
+        owner.ok("POST", "/collections", {"name": name, "dimension": dimension})
+    assert upsert(["insert_vectors"], "notes", {"text": "bee"}) == 403
     assert owner.ok("GET", "/collections/notes/vectors")["total"] == 0
-    assert upsert(["insert_vectors"], {"text": "bee", "vector": dimension * [1]}) == 200
-    assert upsert(["insert_vectors", "batch_insert_texts"], {"text": "bee"}) == 200
+    assert upsert(["insert_vectors"], "embedded", {"text": "bee", "vector": dimension * [1]}) == 200
+    assert upsert(["insert_vectors", "batch_insert_texts"], "notes", {"text": "bee"}) == 200

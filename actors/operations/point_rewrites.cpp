@@ -60,7 +60,7 @@ result<void> collect_conflicts(const write_outcome& done, const rewrite_piece& w
   return {};
 }
 
-/// A write with a request id pays in its closing entry instead, which a retry cannot repeat.
+/// A write with a request id pays in an entry of its own instead, which a retry cannot repeat.
 void meter_piece(write_run& run, const rewrite_piece& piece, const pending_rewrites& pending) {
   if (!run.c.scope.request_key().empty()) return;
   for (std::size_t row = 0; row < piece.sources.size(); ++row)
@@ -110,6 +110,7 @@ reply<void> rewrite_points(write_run& run, std::vector<std::string> ids, const p
       if (!next) co_return next.error();
       from = next->end;
       if (next->ops.empty()) continue;
+      if (const auto paid = co_await run.pay_for_documents(next->ops); !paid) co_return paid;
       meter_piece(run, *next, pending);
       const auto step = step_of(rewrite.kind == entry_kind::keyed ? entries++ : 0);
       const auto done = co_await run.commit(std::move(next->ops), rewrite.kind, step);

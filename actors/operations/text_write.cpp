@@ -1,5 +1,7 @@
 #include "actors/operations/text_write.hpp"
 
+#include <utility>
+
 #include "actors/operations/admission.hpp"
 #include "actors/operations/write_support.hpp"
 #include "actors/protocol/write_command.hpp"
@@ -23,7 +25,7 @@ reply<embedder::vectors> text_write::embed(const std::string& provider, std::siz
 }
 
 void text_write::meter(std::size_t place, std::size_t text_bytes) {
-  if (is_replay_.value_or(true)) return;
+  if (!is_payable()) return;
   if (embedded_.size() <= place) embedded_.resize(place + 1);
   embedded_[place] = text_bytes;
 }
@@ -31,9 +33,24 @@ void text_write::meter(std::size_t place, std::size_t text_bytes) {
 std::shared_ptr<write_command> text_write::command() {
   auto made = command_of(c_);
   made->replay_only = is_replay_.value_or(false);
-  const bool billed = !c_.scope.who().tenant().is_nil() && c_.who && is_metered(*c_.who, c_.config);
-  if (billed && c_.db.all_speak(format_gate::release_0_3)) made->embedded.swap(embedded_);
+  if (is_metered_by_apply()) made->embedded.swap(embedded_);
   return made;
+}
+
+bool text_write::is_metered_by_apply() const {
+  const bool billed = !c_.scope.who().tenant().is_nil() && c_.who && is_metered(*c_.who, c_.config);
+  return billed && c_.db.all_speak(format_gate::release_0_3);
+}
+
+reply<void> text_write::pay_ahead(const std::string& collection, embedded_sizes sizes) {
+  auto bill = command_of(c_, delete_points_op{}, "embeddings");
+  bill->by_filter = true;  // so that it is logged without items
+  if (is_metered_by_apply()) bill->embedded = std::exchange(sizes, {});
+  auto paying = c_.db.write(c_.scope, collection, std::move(bill));
+  const auto done = co_await std::move(paying);
+  if (!done) co_return done.error();
+  if (!done->repeated) c_.scope.used_models(embedding_usage(sizes));
+  co_return result<void>();
 }
 
 void text_write::settle(const result<write_outcome>& done) {

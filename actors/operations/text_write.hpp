@@ -25,7 +25,15 @@ class text_write {
   std::shared_ptr<write_command> command();
   void settle(const result<write_outcome>& done);
 
+  /// A provider has embedded texts for this write, which is no replay.
+  bool is_payable() const { return !is_replay_.value_or(true); }
+  /// Instead of `meter`, for a write with a request id whose entries cannot carry that id. An empty entry pays for all
+  /// texts, once for the id.
+  reply<void> pay_ahead(const std::string& collection, embedded_sizes sizes);
+
  private:
+  bool is_metered_by_apply() const;
+
   context& c_;
   std::optional<bool> is_replay_;  ///< known once a remote provider is needed
   embedded_sizes embedded_;        ///< until the command takes them, which it does in a finalized cluster

@@ -50,14 +50,15 @@ reply<void> resolve_documents(write_run& run) {
 }
 
 /// A conditional write pays for all its documents, because they are embedded before the condition is tested. Its
-/// entries have no request id, so an empty one after them carries the id and the bill.
+/// entries have no request id, so an empty one after them marks the request as complete.
 reply<void> record_conditional_embeddings(write_run& run) {
   if (run.request.condition.always()) co_return result<void>();
   if (run.c.scope.request_key().empty()) {
     run.c.scope.used_models(embedding_usage(run.document_bytes));  // those that no entry has paid for
     co_return result<void>();
   }
-  for (std::size_t place = 0; place < run.document_bytes.size(); ++place) run.meter_documents(place, place);
+  const std::span<const operation> no_points;
+  if (const auto paid = co_await run.pay_for_documents(no_points); !paid) co_return paid;
   auto recording = run.commit_one(delete_points_op{}, entry_kind::matches);  // the kind that may be empty
   const auto done = co_await std::move(recording);
   if (!done) co_return done.error();

@@ -27,6 +27,19 @@ failure write_run::missing_point(const std::string& id) const {
                  is_native() ? "Vector '" + id + "' not found" : "No point with id " + id + " found");
 }
 
+reply<void> write_run::pay_for_documents(std::span<const operation> next) {
+  if (has_paid_ || !embeddings.is_payable() || c.scope.request_key().empty()) co_return result<void>();
+  std::vector<const point*> coming;
+  for (const auto& op : next)
+    if (const auto* update = std::get_if<update_point_op>(&op); update != nullptr && update->replacement)
+      coming.push_back(&*update->replacement);
+  if (!coming.empty())
+    if (const auto room = co_await check_room_for(c, std::move(coming), reader); !room) co_return room;
+  const auto paid = co_await embeddings.pay_ahead(name, document_bytes);
+  has_paid_ = paid.has_value();
+  co_return paid;
+}
+
 reply<write_outcome> write_run::commit(std::vector<operation> ops, entry_kind kind, std::string_view step) {
   auto command = step.empty() ? embeddings.command() : command_of(c, step);
   command->ops = std::move(ops);

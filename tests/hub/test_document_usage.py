@@ -76,6 +76,50 @@ def test_a_retry_of_an_unfinished_conditional_write_is_not_metered(world, models
     assert (len(models.calls), used(world)) == (2, (1, 3))
 
 
+def test_a_conditional_write_that_cannot_be_completed_pays_for_what_it_stores(start_world, models, tmp_path):
+    world = start_world(**providers_setting(tmp_path, models.embedder()), **{"durability.request_ids_mb": "1"})
+    acme = world.client("acme")
+    Qdrant(acme).collection(size=64, distance="Dot", sparse_vectors={"words": {}})
+    acme.ok("POST", "/collections", {"name": "filler", "dimension": 1})
+
+    def fill(request_id, count):
+        body = {"points": [{"id": f"{n:0200}", "vector": [1]} for n in range(count)]}
+        return acme.post("/collections/filler/points", body, headers={"X-Waggle-Request-Id": request_id}).status
+
+    def write(n):
+        body = {"points": [point(n, "bee")], "update_mode": "insert_only"}
+        return acme.put(f"/qdrant{POINTS}", body, headers={"X-Waggle-Request-Id": f"write-{n}"}).status
+
+    assert write(0) == 200
+    assert [fill(f"fill-{n}", 1000) for n in range(7)][-1] == 429  # no room is left for the id that completes a write
+    assert write(1) == 429
+    stored = len(Qdrant(acme).ids("scroll", {}))
+    assert used(world) == (stored, 3 * stored)
+
+
+def test_a_conditional_write_pays_once_before_it_stores_unless_its_points_exceed_the_quota(
+    start_world, models, tmp_path
+):
+    limits = {"hub.paths.get_quota": "", "quotas.defaults.vector_count": "2", "quotas.defaults.storage_bytes": "2000"}
+    world = start_world(**providers_setting(tmp_path, models.embedder()), **limits)
+    acme = world.client("acme")
+    api = Qdrant(acme)
+    api.ok("PUT", "/collections/docs", {"vectors": {"text": {"size": 64, "distance": "Dot"}}})
+    api.upsert((1, {}), (2, {}, {"filler": "x" * 1850}))
+
+    def write(path, n, **condition):
+        body = {"points": [{"id": n, "vector": {"text": {"text": "bee", "model": "small"}}}], **condition}
+        return acme.put(f"/qdrant{POINTS}{path}", body, headers={"X-Waggle-Request-Id": f"write-{n}"})
+
+    assert (write("", 3, update_mode="insert_only").code, used(world)) == ("QUOTA_EXCEEDED", (0, 0))
+    # That this one does not fit shows only after it has paid.
+    first = {"must": [{"has_id": [1]}]}
+    assert (write("/vectors", 1, update_filter=first).code, used(world)) == ("QUOTA_EXCEEDED", (1, 3))
+    api.ok("POST", f"{POINTS}/delete", {"points": [2]})
+    assert (write("/vectors", 1, update_filter=first).status, used(world), len(models.calls)) == (200, (1, 3), 2)
+    assert api.ok("GET", f"{POINTS}/1")["vector"] == {"text": embedding("bee")}
+
+
 def test_a_query_embeds_each_text_once(world, models):
     api = Qdrant(world.client("acme"))
     api.upsert((1, embedding("wax")), (2, embedding("honey")))

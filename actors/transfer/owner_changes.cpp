@@ -3,10 +3,11 @@
 #include "actors/backup/staged_graph.hpp"
 #include "actors/client/refusal.hpp"
 #include "actors/runtime/jobs.hpp"
+#include "actors/transfer/abandoned_copies.hpp"
 #include "actors/transfer/collection_copier.hpp"
 #include "actors/transfer/long_steps.hpp"
 #include "actors/transfer/migration_source.hpp"
-#include "base/crypto.hpp"
+#include "actors/transfer/named_copy.hpp"
 #include "storage/apply/account.hpp"
 #include "storage/apply/preconditions.hpp"
 #include "storage/log/operation.hpp"
@@ -47,6 +48,11 @@ collection_copier::reply<void> record_move(const collection_copier::employer& by
   co_return co_await by.write_down(move);
 }
 
+/// Whether a named copy that has failed so is dropped and copied anew.
+bool calls_for_new_copy(const result<void>& completed) {
+  return !completed && !is_about_the_node(completed.error().code);
+}
+
 }  // namespace
 
 collection_copier::reply<void> collection_copier::copy_stored(std::optional<std::uint64_t> written,
@@ -75,8 +81,8 @@ collection_copier::reply<void> collection_copier::migrate(std::string plan, coll
     const auto named = co_await is_in_place(move);
     if (!named) co_return named.error();
     if (*named) co_return result<void>();
-  } else if (*begun) {
-    if (!move.digest.empty() && (*begun)->config.name != label) co_return result<void>();
+  } else if (*begun && (*begun)->config.name != label) {
+    if (!move.digest.empty()) co_return result<void>();
     if (const auto dropped = co_await drop_copy(plan, move); !dropped) co_return dropped;
   }
 
@@ -88,6 +94,20 @@ collection_copier::reply<void> collection_copier::migrate(std::string plan, coll
   // Taken first, so that `finish` keeps a source that has anything the copy may lack.
   const auto digest = co_await migration_digest(node_, job_, from_, source->record);
   if (!digest) co_return digest.error();
+  if (*begun && (*begun)->config.name == label) {
+    named_copy partial(node_, entries_, job_, to_, **begun);
+    move.copy = (*begun)->id;
+    result<void> done = failure(ec::conflict);
+    if (partial.can_become(source->record)) done = co_await partial.complete(from_, source->record);
+    if (done) {
+      move.points = source->points;
+      move.digest = *digest;
+      done = co_await by.write_down(move);
+    }
+    if (done) done = co_await partial.rename(move.name, source->record);
+    if (!calls_for_new_copy(done)) co_return done;
+    if (const auto dropped = co_await drop_copy(plan, move); !dropped) co_return dropped;
+  }
   employer recorder = by;
   recorder.write_down = [&by, &digest](collection_move now) {
     if (!now.digest.empty()) now.digest = *digest;
@@ -100,14 +120,27 @@ collection_copier::reply<void> collection_copier::migrate(std::string plan, coll
 }
 
 collection_copier::reply<void> collection_copier::change_owner(collection_move& move, const employer& by) {
-  const auto plan = sha256_hex(to_string(move.from)).substr(0, 32);
+  const auto plan = owner_change_plan(move.from);
   const auto label = unfinished_name(plan, move.source);
-  // What an interrupted attempt has left is older than what was written since.
-  if (const auto cleared = co_await drop_copy(plan, move); !cleared) co_return cleared;
   auto measure = [&] { return measure_stored(node_.kv, from_, move.source); };
   const auto source = co_await run_blocking(node_.rt, measure);
-  if (!source) co_return source.error();
-  auto given = co_await copy_stored(source->last_seqs, *source, move, by, label);
+  auto find = [&] { return find_stored(node_.kv, to_, label); };
+  const auto begun = co_await run_blocking(node_.rt, find);
+  if (!begun) co_return begun.error();
+  result<void> given = failure(ec::conflict);
+  if (source && *begun) {
+    named_copy partial(node_, entries_, job_, to_, **begun);
+    move.copy = (*begun)->id;
+    if (partial.can_become(source->record)) given = co_await partial.complete(from_, source->record);
+    if (given) given = co_await partial.rename(move.name, source->record);
+    if (!given && !calls_for_new_copy(given)) co_return given;
+  }
+  if (!given) {
+    // What an interrupted attempt has left is older than what was written since.
+    if (const auto cleared = co_await drop_copy(plan, move); !cleared) co_return cleared;
+    if (!source) co_return source.error();
+    given = co_await copy_stored(source->last_seqs, *source, move, by, label);
+  }
   if (given) {
     operation drop = delete_unchanged_op{source->last_seqs};
     const auto dropped = co_await entries_.enter_one(move.from, move.source, std::move(drop), false);

@@ -5,6 +5,7 @@
 #include "actors/client/refusal.hpp"
 #include "actors/jobs/job_output.hpp"
 #include "actors/runtime/jobs.hpp"
+#include "actors/transfer/abandoned_copies.hpp"
 #include "actors/transfer/migration_source.hpp"
 #include "base/log.hpp"
 #include "base/uuid.hpp"
@@ -368,6 +369,9 @@ tenant_migration::reply<void> tenant_migration::take_back(durable_job& attempt, 
 }
 
 /// Only once: a migration that has failed waits for the operator.
-void tenant_migration::start() { jobs_.join_or_run(migration_slot, [this](durable_job& attempt) { return run(attempt); }); }
+void tenant_migration::start() {
+  jobs_.join_or_run(migration_slot, [this](durable_job& attempt) { return run(attempt); });
+  remove_abandoned_copies(node_, book_, grants_, jobs_);
+}
 
 }  // namespace waggle

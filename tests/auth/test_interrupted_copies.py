@@ -1,6 +1,7 @@
 """Migrations and owner changes go on from what a killed node has left, also one that staged its copies under a name."""
 
 import hashlib
+import re
 import tarfile
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
@@ -13,6 +14,7 @@ ARCHIVE = Path(__file__).resolve().parents[1] / "fixtures" / "interrupted-migrat
 NO_LIMITS = {f"rate_limiting.default_requests_per_{span}": 10**6 for span in ("minute", "hour", "day")}
 MULTI_TENANT = {"cluster.enabled": "true", "cluster.trust": "local", **NO_LIMITS}
 ACME, BIRCH = "11111111-1111-4111-8111-111111111111", "22222222-2222-4222-8222-222222222222"
+NAMED_COPY = f"migration-{hashlib.sha256(ACME.encode()).hexdigest()[:32]}-{1:016x}"
 SIZES = {"blank": 0, "copied": 1500, "partial": 4000}
 
 
@@ -37,6 +39,11 @@ def sizes(client):
     return {one["name"]: one["vector_count"] for one in client.ok("GET", "/collections")["collections"]}
 
 
+def metered(client):
+    stats = client.ok("GET", "/hub/usage/statistics")["stats"]
+    return stats["vectors_inserted"], stats["vectors_deleted"], stats["collections_created"]
+
+
 def assert_whole(client, name, count):
     pages = (client.ok("GET", f"/collections/{name}/vectors?limit=500&offset={at}") for at in range(0, count, 500))
     found = {int(one["id"]): (one["vector"], one["payload"]) for page in pages for one in page["vectors"]}
@@ -53,6 +60,7 @@ def test_the_migration_of_an_earlier_build_comes_to_its_end(make_world, step, ph
     operator, acme = world.start().root(), acting_for(world, ACME)
     eventually(lambda: operator.ok("GET", f"/hub/migration/{plan}")["phase"] == "executed")
     assert sizes(acme) == SIZES
+    assert metered(acme) == (sum(SIZES.values()), 0, len(SIZES))
     for name, count in SIZES.items():
         assert_whole(acme, name, count)
     eventually(lambda: operator.post(f"/hub/migration/{step}", {"plan_id": plan}).status in (200, 202))
@@ -61,17 +69,65 @@ def test_the_migration_of_an_earlier_build_comes_to_its_end(make_world, step, ph
     assert (sizes(acme), unowned) == ((SIZES, {}) if step == "finish" else ({}, SIZES))
 
 
-def give(world):
-    return world.root().request("PATCH", f"/collections/user_{ACME}:docs", {"owner_id": BIRCH})
+def give(world, name="docs"):
+    return world.root().request("PATCH", f"/collections/user_{ACME}:{name}", {"owner_id": BIRCH})
 
 
 def test_an_owner_change_removes_the_named_copy_of_an_earlier_build(tenants):
     acme, birch = acting_for(tenants, ACME), acting_for(tenants, BIRCH)
     fill(acme, "docs", 1000)
-    fill(birch, f"migration-{hashlib.sha256(ACME.encode()).hexdigest()[:32]}-{1:016x}", 500)
+    fill(birch, NAMED_COPY, 500)
     assert give(tenants).status == 200
     assert (sizes(acme), sizes(birch)) == ({}, {"docs": 1000})
     assert_whole(birch, "docs", 1000)
+
+
+def test_an_owner_change_meters_only_what_a_named_copy_lacks(tenants):
+    acme, birch = acting_for(tenants, ACME), acting_for(tenants, BIRCH)
+    fill(acme, "docs", 1500)
+    fill(birch, NAMED_COPY, 1000)
+    outdated = [{"id": n, "vector": [9, 9]} for n in (7, 2000)]  # since changed, and since deleted
+    birch.ok("PUT", f"/collections/{NAMED_COPY}/points", {"points": outdated})
+    assert give(tenants).status == 200
+    assert (sizes(acme), sizes(birch), metered(birch)) == ({}, {"docs": 1500}, (1501, 1, 1))
+    assert_whole(birch, "docs", 1500)
+
+
+def test_a_named_copy_with_other_settings_is_replaced(tenants):
+    birch = acting_for(tenants, BIRCH)
+    fill(acting_for(tenants, ACME), "docs", 500)
+    birch.ok("POST", "/collections", {"name": NAMED_COPY, "dimension": 3})
+    assert (give(tenants).status, sizes(birch)) == (200, {"docs": 500})
+    assert_whole(birch, "docs", 500)
+
+
+def kill_during_owner_change(world, name):
+    operator = world.root()
+
+    def log_index():
+        return float(re.search(r"^waggle_raft_commit_index (\S+)", operator.get("/metrics").text, re.M)[1])
+
+    with ThreadPoolExecutor(1) as pool:
+        before = log_index()
+        given = pool.submit(give, world, name)
+        while log_index() < before + 6 and not given.done():
+            pass
+        world.node.kill9()
+    world.node.start()
+
+
+def test_the_copy_of_a_crashed_owner_change_is_removed_without_a_retry(tenants):
+    for name in ("first", "second", "third"):  # until the kill comes in time
+        fill(acting_for(tenants, ACME), name, 20000)
+        before = metered(acting_for(tenants, BIRCH))
+        kill_during_owner_change(tenants, name)
+        birch = acting_for(tenants, BIRCH)
+        if name not in sizes(birch):
+            break
+    removed = tenants.node.logged("staged copy of an interrupted owner change was removed")
+    assert (len(removed), metered(birch), sizes(acting_for(tenants, ACME))[name]) == (1, before, 20000)
+    eventually(lambda: give(tenants, name).status == 200)
+    assert metered(birch) == (before[0] + 20000, 0, before[2] + 1)
 
 
 def test_the_new_owner_never_sees_a_partial_copy(tenants):

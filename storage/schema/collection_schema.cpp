@@ -1,7 +1,7 @@
 #include "storage/schema/collection_schema.hpp"
 
 #include "storage/schema/notes_document.hpp"
-#include "storage/schema_cell.hpp"
+#include "storage/schema/schema_memory.hpp"
 #include "storage/text/analysis_settings.hpp"
 #include "storage/text/analyzer.hpp"
 #include "storage/text/field_analyzer.hpp"
@@ -39,21 +39,8 @@ const filter_context& collection_schema::filters(filter_dialect dialect) const {
 }
 
 bool collection_schema::is_compact() const {
-  constexpr std::size_t bytes_max = 1U << 20U, index_bytes = 800;
-  constexpr std::size_t option_growth = 10;  // a stopword of one letter becomes a string
-  std::size_t bytes = 0;
-  for (const auto& index : qdrant_.indexes.all())
-    bytes +=
-        index_bytes + index->path.steps().size() * sizeof(payload_path::step) + option_growth * index->schema.size();
-  return bytes <= bytes_max;
-}
-
-std::shared_ptr<const collection_schema> schema_cell::get(std::string_view notes) const {
-  auto schema = kept_.load();
-  if (schema) return schema;
-  schema = std::make_shared<const collection_schema>(notes);
-  if (schema->is_compact()) kept_.store(schema);
-  return schema;
+  constexpr std::size_t bytes_max = 1U << 20U;
+  return schema_bytes(*this) <= bytes_max;
 }
 
 }  // namespace waggle

@@ -3,6 +3,7 @@
 
 #include "base/log.hpp"
 #include "base/system_memory.hpp"
+#include "storage/schema/schema_memory.hpp"
 #include "tools/waggled/node.hpp"
 
 namespace waggle {
@@ -35,6 +36,7 @@ result<void> node::start_reclaimer() {
   actions.sampled({"unload"}, [this] { return static_cast<double>(memory_->unloads); });
   actions.sampled({"delay"}, [this] { return static_cast<double>(memory_->delayed_writes); });
   actions.sampled({"refuse"}, [this] { return static_cast<double>(memory_->refusals); });
+  charge_schemas_to(memory_);
   reclaimer_ = std::make_unique<memory_reclaimer>(*services_, *groups_, directory_);
   return {};
 }

@@ -127,7 +127,9 @@ void read_rerank(decoder& fields, std::size_t limit_max, search_request& request
   const auto most = std::min(candidates_max, limit_max);
   // All pages of a query must have the same candidates. On the compatibility routes they grow with the limit.
   const auto default_page = limits::search_limit_default * (request.groups ? request.groups->size : 1);
-  const auto page = request.needs_model ? default_page : request.points_of_page();
+  // A first page that takes them all has no next page to disagree with.
+  const bool follows_limit = !request.needs_model || (request.offset == 0 && !request.groups);
+  const auto page = follows_limit ? request.points_of_page() : default_page;
   request.candidates = std::min(std::max(candidates_default, page), most);
   if (given.is_object()) {
     for (const auto [name, value] : given.as_object())
@@ -144,7 +146,9 @@ void read_rerank(decoder& fields, std::size_t limit_max, search_request& request
   }
   if (options.query.empty()) fields.refuse("rerank.query", "is required when the search has no query text");
   if (request.offset + request.limit > request.candidates)
-    fields.refuse("rerank.candidates", "must be at least offset + limit, and at most " + std::to_string(most));
+    fields.refuse("rerank.candidates", "must be at least offset + limit, and at most " + std::to_string(most) +
+                                           "; it is " + std::to_string(request.candidates) +
+                                           R"(. Set it for all pages, as in "rerank": {"candidates": 200})");
 }
 
 void read_fusion(decoder& fields, const char* default_algorithm, std::size_t limit_max, search_request& request) {

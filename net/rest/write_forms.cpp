@@ -86,6 +86,8 @@ result<void> add_point(const json_value& json, const write_settings& settings, o
     return {};
   }
   auto p = read_vector_item(json, settings);
+  if (!p && p.error().details == failure::validation("embedding", "is required").details)
+    return failure::validation("embedding", "is required: give the point a `vector` or a `text`");
   if (!p) return p.error();
   if (has_text(json)) {
     if (auto added = add_content(json, settings, *p); !added) return added;

@@ -84,8 +84,12 @@ def test_fused_scores_never_rise(client, question, groups):
     assert scores == sorted(scores, reverse=True) and scores[-1] >= 0 and scores[50] > scores[60]
 
 
-def test_a_limit_does_not_choose_the_candidates_of_the_reranker(client):
-    answer = client.post("/collections/docs/query", HYBRID | {"rerank": True, "limit": 60})
-    assert (answer.status, answer.json()["details"]["field"]) == (400, "rerank.candidates")
+def test_a_long_first_page_has_the_rerankers_candidates_and_no_next_page(client):
+    query = HYBRID | {"rerank": True, "limit": 60}
+    assert len(client.ok("POST", "/collections/docs/query", query)["results"]) == 60
+    for page in ({"offset": 60}, {"offset": 60, "limit": 1}, {"offset": 1}):
+        answer = client.post("/collections/docs/query", query | page)
+        assert (answer.status, answer.json()["details"]["field"]) == (400, "rerank.candidates")
+        assert "it is 50" in answer.json()["message"] and '{"candidates"' in answer.json()["message"]
     released = {"query": "honey", "vector": NEAR, "rerank": True, "limit": 60}
     assert len(client.ok("POST", "/collections/docs/hybrid_search", released)["results"]) == 60

@@ -126,3 +126,8 @@ def test_word_hashes_do_not_join_the_clients_vectors(client):
     assert upsert("own", text).json()["details"]["field"] == "vector"
     assert list(stored(client, "own")) == ["a"]
     assert [upsert("words", one).status for one in ({"text": 2 * LONG}, text, text)] == [200] * 3
+
+
+def test_a_point_without_vector_and_text_is_told_both_names(client):
+    answer = client.post(POINTS, {"points": [{"id": "a", "payload": {"content": "bee"}}]})
+    assert answer.status == 400 and "`vector` or a `text`" in answer.json()["message"]

@@ -20,7 +20,6 @@ const PLANS = {
   walk_then_scan: "Graph search, then a scan",
 };
 
-const RERANKED_BY_DEFAULT = 50;
 const EXAMPLES = { dense: "[0.1, 0.2, …]", multi: "[[0.1, 0.2, …], [0.3, 0.4, …]]", sparse: '{"indices": [7, 90], "values": [0.5, 2]}' };
 
 /** @param {Api.Trace} trace */
@@ -131,8 +130,7 @@ function searchControls({ api, who, query }, collection) {
     const dense = given === undefined ? {} : { vector: given, using: using.value || undefined };
     if (explains()) return [`${base}/explain`, { ...dense, ...options, params: accuracy }];
     const terms = mode === "hybrid" ? parseField("The sparse query", sparse.value) : undefined;
-    const reranking = options.limit > RERANKED_BY_DEFAULT ? { candidates: options.limit } : true;
-    const words = hasText() ? { text: text.value || undefined, rerank: rerank.checked ? reranking : undefined } : {};
+    const words = hasText() ? { text: text.value || undefined, rerank: rerank.checked || undefined } : {};
     const body = { ...words, ...dense, sparse_using: terms === undefined ? undefined : sparseUsing.value, ...options };
     if (!mayQuery) {
       const route = mode === "text" ? "search/text" : "hybrid_search";

@@ -2,6 +2,7 @@
 
 import pytest
 
+from tools.dev import commands
 from tools.dev.build import BuildTree
 from tools.dev.process import CommandError
 from tools.dev.suites import Suite, Tally, run_suites, tally_of
@@ -44,3 +45,12 @@ def test_a_build_shows_an_estimate_one_progress_line_and_only_errors(tmp_path, c
     (tmp_path / "b.c").write_text("int b = nowhere;\n")
     with pytest.raises(CommandError, match=r"b\.c:1.*nowhere"):
         tree.build()
+
+
+def test_a_full_check_runs_all_stages_or_the_named_ones(monkeypatch):
+    stages = {"first": lambda: Tally(1), "second": lambda: Tally(10, 1), "third": lambda: Tally(100)}
+    monkeypatch.setattr(commands, "FULL_STAGES", stages)
+    assert commands.full_check([]) == Tally(111, 1)
+    assert commands.full_check(["third", "first"]) == Tally(101)
+    with pytest.raises(CommandError, match="no stage 'fourth'; there are: first second third"):
+        commands.full_check(["first", "fourth"])

@@ -27,8 +27,10 @@ def run(arguments: list[str]) -> int:
             return 0
         case ["test", cwd, *wanted]:
             tally = commands.test(wanted, Path(cwd))
-        case ["check"] | ["check", "--full"]:
-            tally = commands.check(full="--full" in arguments)
+        case ["check"]:
+            tally = commands.check()
+        case ["check", "--full", *stages]:
+            tally = commands.full_check(stages)
         case ["fuzz", seconds]:
             tally = commands.fuzz(int(seconds))
         case ["tsan", *tests]:

@@ -16,6 +16,7 @@ PYTEST_WORKERS = min(16, 3 * CORES)
 # The long runs keep the cores busy, and more of them at once starve the nodes' low-priority index builds.
 LONG_RUN_WORKERS = min(16, CORES + 1)
 PYTEST_SECONDS_MAX = 5400
+LONG_RUNS_SECONDS_MAX = 4 * 3600
 UPGRADE_TESTS = (
     "tests/cluster/test_mixed_versions.py",
     "tests/released/test_rollback.py",
@@ -31,7 +32,7 @@ TSAN_SUITES = ("runtime", "auth")
 TSAN_PROGRAMS = TSAN.path / "programs"
 
 LINT = Suite("linters", [sys.executable, "-m", "tools.lint"], seconds_max=3600)
-THOROUGH_LINT = replace(LINT, command=[*LINT.command, "--thorough"], seconds_max=7200)
+THOROUGH_LINT = replace(LINT, command=[*LINT.command, "--thorough"], seconds_max=LONG_RUNS_SECONDS_MAX)
 
 
 def native_suites(tree: BuildTree, full: bool = True) -> list[Suite]:

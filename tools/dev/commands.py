@@ -42,24 +42,65 @@ def test(arguments: Sequence[str], cwd: Path) -> Tally:
     return tally
 
 
-def check(full: bool) -> Tally:
+def check() -> Tally:
     RELEASE.build()
-    lint = catalog.THOROUGH_LINT if full else catalog.LINT
-    tally = run_suites([lint, *catalog.native_suites(RELEASE, full)], LOGS, CORES)
-    tests = ["tests", *catalog.WITHOUT_UPGRADE_TESTS, "--durations=30"]
+    return run_suites([catalog.LINT, *catalog.native_suites(RELEASE, full=False)], LOGS, CORES) + _quick_stage()
+
+
+def full_check(wanted: Sequence[str]) -> Tally:
+    """Runs the named stages, or all."""
+    if unknown := [name for name in wanted if name not in FULL_STAGES]:
+        raise CommandError(f"no stage '{unknown[0]}'; there are: {' '.join(FULL_STAGES)}")
+    return sum((stage() for name, stage in FULL_STAGES.items() if name in wanted or not wanted), Tally())
+
+
+def _black_box_tests(marks: str) -> list[str]:
+    tests = ["tests", *catalog.WITHOUT_UPGRADE_TESTS, "--durations=30", "-m", marks]
     if not catalog.TCK_FOLDER.is_dir():
         print(f"The openCypher TCK is not run: {catalog.TCK_FOLDER} does not exist. Set OPENCYPHER_TCK to its folder.")
         tests.append(f"--ignore={catalog.TCK_TESTS}")
-    tally += run_suite(catalog.pytest_suite([*tests, "-m", "not full"]), LOGS)
-    if full:
-        long_runs = catalog.pytest_suite([*tests, "-m", "full"], catalog.LONG_RUN_WORKERS)
-        tally += run_suite(replace(long_runs, name="pytest full"), LOGS)
-        tally += _build_and_run(TSAN, catalog.tsan_suites())
-        tally += tsan(tsan_tests.FOLDERS)
-        corpus = FUZZ.path / "corpus-of-check"
-        shutil.rmtree(corpus, ignore_errors=True)
-        tally += _build_and_run(FUZZ, catalog.fuzz_suites(corpus, FUZZ_SECONDS, FUZZ_OPTIONS))
-    return tally
+    return tests
+
+
+def _lint_stage() -> Tally:
+    RELEASE.build(RELEASE.generated_sources())
+    return run_suite(catalog.THOROUGH_LINT, LOGS)
+
+
+def _native_stage() -> Tally:
+    RELEASE.build()
+    return run_suites(catalog.native_suites(RELEASE), LOGS, CORES)
+
+
+def _quick_stage() -> Tally:
+    RELEASE.build()
+    return run_suite(catalog.pytest_suite(_black_box_tests("not full")), LOGS)
+
+
+def _long_stage() -> Tally:
+    RELEASE.build()
+    suite = catalog.pytest_suite(_black_box_tests("full"), catalog.LONG_RUN_WORKERS)
+    return run_suite(replace(suite, name="pytest full", seconds_max=catalog.LONG_RUNS_SECONDS_MAX), LOGS)
+
+
+def _tsan_stage() -> Tally:
+    return _build_and_run(TSAN, catalog.tsan_suites()) + tsan(tsan_tests.FOLDERS)
+
+
+def _fuzz_stage() -> Tally:
+    corpus = FUZZ.path / "corpus-of-check"
+    shutil.rmtree(corpus, ignore_errors=True)
+    return _build_and_run(FUZZ, catalog.fuzz_suites(corpus, FUZZ_SECONDS, FUZZ_OPTIONS))
+
+
+FULL_STAGES = {
+    "lint": _lint_stage,
+    "native": _native_stage,
+    "quick": _quick_stage,
+    "long": _long_stage,
+    "tsan": _tsan_stage,
+    "fuzz": _fuzz_stage,
+}
 
 
 def fuzz(seconds: int) -> Tally:

@@ -86,6 +86,7 @@ function searchControls({ api, who, query }, collection) {
   const [exact, explain, rerank] = [input(), input(), input()];
   const explains = () => explain.checked && !explain.disabled;
   const explainBox = checkbox("Explain", explain);
+  const thresholdField = field("Min. score", threshold);
 
   /** @type {[HTMLElement, () => boolean][]} */
   const conditional = [
@@ -108,10 +109,14 @@ function searchControls({ api, who, query }, collection) {
     explain.disabled = hasText() || using.value !== "" || !who.may("R", "explain_search");
     explainBox.title = explain.disabled ? "Only a search of the default vector can be explained" : "";
     rerank.disabled = !hasText();
+    // A fusing query bounds its vector search, and still finds points by their words.
+    const fuses = mayQuery && (mode === "hybrid" || (mode === "text" && hasModel && matchBy.value === ""));
+    /** @type {HTMLElement} */ (thresholdField.firstChild).textContent = fuses ? "Min. vector score" : "Min. score";
     groupBy.disabled = diversity.disabled = explains() || !mayQuery;
   }
   explain.addEventListener("change", showMode);
   using.addEventListener("change", showMode);
+  matchBy.addEventListener("change", showMode);
   showMode();
 
   async function queryVector() {
@@ -148,7 +153,7 @@ function searchControls({ api, who, query }, collection) {
     }),
     ...conditional.map(([element]) => element),
     filter.element,
-    h("div", { class: "row" }, field("Limit", limit), field("Min. score", threshold), field("ef", ef)),
+    h("div", { class: "row" }, field("Limit", limit), thresholdField, field("ef", ef)),
     h("div", { class: "row" }, field("Group by", groupBy), field("Diversity", diversity)),
     h("div", { class: "actions" }, checkbox("Rerank", rerank), checkbox("Exact", exact), explainBox),
   ];

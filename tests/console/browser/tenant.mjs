@@ -166,7 +166,10 @@ export async function search(ui, { vector, expected }) {
   await ui.click("Hybrid", "radio");
   await ui.fill("Query text", "sourdough");
   await finds(expected.hybrid);
-  await ui.fill("Min. score", "0.99");
+  await ui.fill("Min. vector score", "0.99");
+  await ui.fill("Query text", "honeybees' $(exit 1)");
+  await finds(expected.byText);
+  await ui.fill("Query text", "xylophone");
   await finds([]);
   await ui.showsText(/No results/);
 

@@ -8,7 +8,8 @@ qdrant_requests_lib = static_library('waggle_qdrant_requests',
   custom_target(kwargs: core_unit, output: 'strict.unity.cpp', input: [
     'strict_checks.cpp', 'strict_config.cpp', 'strict_filters.cpp', 'strict_request.cpp']),
   include_directories: root_inc, dependencies: [rest_requests_dep, query_dep])
-qdrant_requests_dep = declare_dependency(link_with: qdrant_requests_lib, dependencies: [rest_requests_dep, query_dep])
+qdrant_requests_dep = declare_dependency(link_with: qdrant_requests_lib,
+  dependencies: [rest_requests_dep, query_dep, bm25_vectors_dep])
 qdrant_lib = static_library('waggle_qdrant',
   custom_target(kwargs: async_unit, output: 'qdrant.unity.cpp', input: [
     'aliases.cpp', 'collection_config.cpp', 'collections.cpp', 'envelope.cpp', 'matrix.cpp', 'payload_indexes.cpp',

@@ -1,9 +1,13 @@
 #include "actors/transfer/named_copy.hpp"
 
+#include <tuple>
+
 #include "actors/data/write_split.hpp"
 #include "actors/runtime/jobs.hpp"
 #include "actors/transfer/long_steps.hpp"
 #include "storage/apply/records.hpp"
+#include "storage/apply/vector_rules.hpp"
+#include "storage/backup/archive_writer.hpp"
 #include "storage/backup/tenant_view.hpp"
 
 namespace waggle {
@@ -15,6 +19,9 @@ class point_difference {
   point_difference(point_cursor& wanted, point_cursor& held) : wanted_{wanted}, held_{held} {}
 
   bool ended() const { return wanted_.ended() && held_.ended(); }
+
+  /// Once it has ended.
+  std::string take_wanted_digest() { return wanted_digest_.take_hex(); }
 
   /// For the next ids. The cursors have read past them, so writing these operations does not disturb them.
   result<std::vector<operation>> next(bool has_ttl) {
@@ -28,6 +35,7 @@ class point_difference {
       const point *want = wanted_.head, *have = held_.head;
       wanted_.taken = want != nullptr && (have == nullptr || want->id <= have->id);
       held_.taken = have != nullptr && (want == nullptr || have->id <= want->id);
+      if (wanted_.taken) wanted_digest_.add(*want);
       if (!wanted_.taken) {
         surplus.ids.push_back(have->id.str());
       } else if (!held_.taken || encode_point(seq_no{}, *want) != encode_point(seq_no{}, *have)) {
@@ -63,42 +71,110 @@ class point_difference {
     }
   };
   side wanted_, held_;
+  content_digest wanted_digest_;
 };
+
+/// What no operation changes. The number of shards is left out, because it changes no answer.
+auto fixed_settings(const collection_config& config) {
+  return std::tie(config.dimension, config.measure, config.embedding_provider, config.write_consistency_factor,
+                  config.graph_enabled, config.vectors.default_stored_as);
+}
+
+std::vector<operation> settings_changes(const collection_record& copy, const collection_record& source) {
+  const auto &has = copy.config, &wants = source.config;
+  std::vector<operation> ops;
+  if (has.description != wants.description || has.replication_factor != wants.replication_factor)
+    ops.emplace_back(update_collection_op{wants.description, std::nullopt, wants.replication_factor});
+  if (has.hnsw != wants.hnsw) ops.emplace_back(set_index_op{wants.hnsw});
+  if (has.quantization != wants.quantization) ops.emplace_back(set_encoding_op{wants.quantization});
+  if (has.vectors != wants.vectors)
+    ops.emplace_back(change_vectors_op{wants.vectors.named, {}, wants.vectors.default_optional});
+  if (copy.notes != source.notes) ops.emplace_back(set_notes_op{source.notes, copy.notes});
+  if (copy.ttl_seconds != source.ttl_seconds) ops.emplace_back(set_ttl_op{source.ttl_seconds});
+  return ops;
+}
+
+/// Drops the named vectors that the source no longer declares.
+std::vector<operation> surplus_vectors(const vector_schema& copy, const vector_schema& source) {
+  change_vectors_op surplus;
+  for (const auto& space : copy.named)
+    if (source.find(space.name) == nullptr) surplus.dropped.push_back(space.name);
+  std::vector<operation> ops;
+  if (!surplus.dropped.empty()) ops.emplace_back(std::move(surplus));
+  return ops;
+}
 
 }  // namespace
 
 bool named_copy::can_become(const collection_record& source) const {
-  auto config = source.config;
-  config.name = copy_.config.name;
-  return !source.config.is_graph() && !copy_.spread && !copy_.task && copy_.config == config &&
-         copy_.notes == source.notes && copy_.ttl_seconds == source.ttl_seconds;
+  auto config = copy_.config;
+  if (!change_schema(config.vectors, change_vectors_op{source.config.vectors.named})) return false;
+  return !source.config.is_graph() && !copy_.spread && !copy_.task &&
+         fixed_settings(config) == fixed_settings(source.config);
 }
 
 named_copy::reply<void> named_copy::complete(tenant_context from, const collection_record& source) {
-  if (const auto repaired = co_await compare(from, source, true); !repaired) co_return repaired;
-  co_return co_await compare(from, source, false);
+  constexpr int repairs_max = 3;
+  if (auto changed = co_await change(settings_changes(copy_, source)); !changed) co_return changed;
+  for (int repairs = 0; repairs < repairs_max; ++repairs) {
+    const auto wanted = co_await repair(from, source);
+    if (!wanted) co_return wanted.error();
+    const auto held = co_await digest();
+    if (!held) co_return held.error();
+    if (*held == *wanted) co_return co_await change(surplus_vectors(copy_.config.vectors, source.config.vectors));
+  }
+  co_return failure(ec::conflict, "The partial copy '" + copy_.config.name + "' is being written to; retry");
 }
 
-named_copy::reply<void> named_copy::compare(tenant_context from, const collection_record& source, bool repairs) {
+named_copy::reply<void> named_copy::change(std::vector<operation> ops) {
+  if (ops.empty()) co_return result<void>();
+  std::vector<shard_ops> parts(1);
+  parts.front().ops = std::move(ops);
+  const auto changed = co_await entries_.enter(owner_.tenant(), copy_.id, std::move(parts), true);
+  if (!changed) co_return changed.error();
+  co_return result<void>();
+}
+
+named_copy::reply<std::string> named_copy::repair(tenant_context from, const collection_record& source) {
   auto pin = [&] { return line_to(node_, source); };
   const auto line = co_await run_patiently(node_.rt, job_, pin);
   if (!line) co_return line.error();
   point_cursor wanted(node_.kv, from, source, *line), held(node_.kv, owner_, copy_);
   point_difference difference(wanted, held);
-  auto read = [&] { return difference.next(copy_.ttl_seconds != 0); };
+  auto read = [&] { return difference.next(source.ttl_seconds != 0); };
   while (!difference.ended()) {
     if (job_.stopped()) co_return failure(ec::shutting_down);
     auto ops = co_await run_patiently(node_.rt, job_, read);
     if (!ops) co_return ops.error();
     if (ops->empty()) continue;
-    if (!repairs) co_return failure(ec::conflict);
     write_command command;
     command.ops = std::move(*ops);
     auto split = split_write(std::move(command), copy_.config.shard_count);
     const auto written = co_await entries_.enter(owner_.tenant(), copy_.id, std::move(split.parts), true);
     if (!written) co_return written.error();
   }
-  co_return result<void>();
+  co_return difference.take_wanted_digest();
+}
+
+named_copy::reply<std::string> named_copy::digest() {
+  point_cursor held(node_.kv, owner_, copy_);
+  content_digest so_far;
+  auto read_some = [&]() -> result<bool> {
+    constexpr int points_max = 4096;
+    for (int points = 0; points < points_max; ++points) {
+      const auto p = held.next();
+      if (!p) return p.error();
+      if (*p == nullptr) return false;
+      so_far.add(**p);
+    }
+    return true;
+  };
+  while (!job_.stopped()) {
+    const auto more = co_await run_patiently(node_.rt, job_, read_some);
+    if (!more) co_return more.error();
+    if (!*more) co_return so_far.take_hex();
+  }
+  co_return failure(ec::shutting_down);
 }
 
 named_copy::reply<void> named_copy::rename(const std::string& name, const collection_record& source) {
@@ -114,12 +190,10 @@ named_copy::reply<void> named_copy::rename(const std::string& name, const collec
   };
   auto aliases = co_await run_blocking(node_.rt, find_unused);
   if (!aliases) co_return aliases.error();
-  std::vector<shard_ops> parts(1);
-  parts.front().ops.emplace_back(rename_collection_op{name});
-  if (!aliases->changes.empty()) parts.front().ops.emplace_back(std::move(*aliases));
-  const auto renamed = co_await entries_.enter(owner_.tenant(), copy_.id, std::move(parts), true);
-  if (!renamed) co_return renamed.error();
-  co_return result<void>();
+  std::vector<operation> ops;
+  ops.emplace_back(rename_collection_op{name});
+  if (!aliases->changes.empty()) ops.emplace_back(std::move(*aliases));
+  co_return co_await change(std::move(ops));
 }
 
 }  // namespace waggle

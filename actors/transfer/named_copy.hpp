@@ -16,16 +16,19 @@ class named_copy {
              collection_record copy)
       : node_(node), entries_(entries), job_(job), owner_(owner), copy_(std::move(copy)) {}
 
-  /// Whether the two differ only in their names and points.
+  /// Whether the two differ only in what can be changed.
   bool can_become(const collection_record& source) const;
-  /// Writes only the points that differ, and then verifies all. CONFLICT if either is written to meanwhile.
+  /// Writes only the settings and points that differ, and verifies all. CONFLICT if the copy keeps being written to.
   reply<void> complete(tenant_context from, const collection_record& source);
   /// With the source's aliases that its owner does not use.
   reply<void> rename(const std::string& name, const collection_record& source);
 
  private:
-  /// Compares all points. A difference is written if `repairs`, and else a CONFLICT.
-  reply<void> compare(tenant_context from, const collection_record& source, bool repairs);
+  /// Operations on the collection itself, in one entry.
+  reply<void> change(std::vector<operation> ops);
+  /// Writes the differences. Returns the digest of the source's points as they were read.
+  reply<std::string> repair(tenant_context from, const collection_record& source);
+  reply<std::string> digest();
 
   node_services& node_;
   tenant_entries& entries_;

@@ -48,9 +48,17 @@ collection_copier::reply<void> record_move(const collection_copier::employer& by
   co_return co_await by.write_down(move);
 }
 
-/// Whether a named copy that has failed so is dropped and copied anew.
+/// Whether a named copy that has failed so is dropped and copied anew. It stays for a retry that can succeed, because
+/// its points have been metered.
 bool calls_for_new_copy(const result<void>& completed) {
-  return !completed && !is_about_the_node(completed.error().code);
+  return !completed && !is_about_the_node(completed.error().code) && completed.error().code != ec::conflict;
+}
+
+result<void> check_unwritten(const kv_store& kv, const tenant_context& owner, const stored_collection& seen) {
+  const auto now = measure_stored(kv, owner, seen.record.id);
+  if (!now) return now.error();
+  if (now->last_seqs == seen.last_seqs && now->record.updated_ms == seen.record.updated_ms) return {};
+  return failure(ec::conflict, "The collection was written to while it was copied; retry");
 }
 
 }  // namespace
@@ -97,7 +105,7 @@ collection_copier::reply<void> collection_copier::migrate(std::string plan, coll
   if (*begun && (*begun)->config.name == label) {
     named_copy partial(node_, entries_, job_, to_, **begun);
     move.copy = (*begun)->id;
-    result<void> done = failure(ec::conflict);
+    result<void> done = failure(ec::precondition_failed);
     if (partial.can_become(source->record)) done = co_await partial.complete(from_, source->record);
     if (done) {
       move.points = source->points;
@@ -127,11 +135,13 @@ collection_copier::reply<void> collection_copier::change_owner(collection_move& 
   auto find = [&] { return find_stored(node_.kv, to_, label); };
   const auto begun = co_await run_blocking(node_.rt, find);
   if (!begun) co_return begun.error();
-  result<void> given = failure(ec::conflict);
+  result<void> given = failure(ec::precondition_failed);
   if (source && *begun) {
     named_copy partial(node_, entries_, job_, to_, **begun);
     move.copy = (*begun)->id;
     if (partial.can_become(source->record)) given = co_await partial.complete(from_, source->record);
+    auto check = [&] { return check_unwritten(node_.kv, from_, *source); };
+    if (given) given = co_await run_blocking(node_.rt, check);
     if (given) given = co_await partial.rename(move.name, source->record);
     if (!given && !calls_for_new_copy(given)) co_return given;
   }

@@ -93,7 +93,46 @@ def test_an_owner_change_meters_only_what_a_named_copy_lacks(tenants):
     assert_whole(birch, "docs", 1500)
 
 
-def test_a_named_copy_with_other_settings_is_replaced(tenants):
+def test_a_named_copy_gets_the_settings_that_its_source_has_since_been_given(tenants):
+    acme, birch = acting_for(tenants, ACME), acting_for(tenants, BIRCH)
+    fill(acme, "docs", 1500)
+    fill(birch, NAMED_COPY, 1000)
+    birch.ok("PUT", f"/collections/{NAMED_COPY}", {"description": "skeps"})
+    birch.ok("PUT", f"/qdrant/collections/{NAMED_COPY}/vectors/dropped", {"sparse": {}})
+    acme.ok("PUT", "/collections/docs", {"hnsw": {"ef_search": 77}})
+    acme.ok("POST", "/collections/docs/ttl", {"ttl_secs": 1})
+    acme.ok("PUT", "/qdrant/collections/docs/vectors/words", {"sparse": {}})
+    acme.ok("PUT", "/qdrant/collections/docs/index", {"field_name": "n", "field_schema": "integer"})
+    changes = {"hnsw_config": {"m": 24}, "quantization_config": {"scalar": {"type": "int8"}}}
+    acme.ok("PATCH", "/qdrant/collections/docs", changes)
+
+    def settings(client):
+        native, qdrant = client.ok("GET", "/collections/docs"), client.get("/qdrant/collections/docs").json()["result"]
+        return native["hnsw"], qdrant["config"], qdrant["payload_schema"]
+
+    expected = settings(acme)
+    assert (give(tenants).status, metered(birch), settings(birch)) == (200, (1500, 0, 1), expected)
+    birch.ok("PUT", "/collections/docs/points", {"points": [{"id": "late", "vector": [1, 1]}]})
+    eventually(lambda: birch.get("/collections/docs/vectors/late").status == 404)  # the others have no TTL
+    assert_whole(birch, "docs", 1500)
+
+
+def test_a_named_copy_outlasts_an_attempt_that_a_write_has_spoilt(tenants):
+    acme, birch = acting_for(tenants, ACME), acting_for(tenants, BIRCH)
+    fill(acme, "docs", 12000)
+    fill(birch, NAMED_COPY, 2000)
+    with ThreadPoolExecutor(1) as pool:
+        given, writes = pool.submit(give, tenants), 0
+        while not given.done():
+            writes += 1
+            acme.request("PUT", "/collections/docs/vectors/0", {"payload": {"n": writes}})
+    assert given.result().status == 409
+    acme.ok("PUT", "/collections/docs/vectors/0", {"payload": {"n": 0}})
+    assert (give(tenants).status, metered(birch)) == (200, (12000, 0, 1))
+    assert_whole(birch, "docs", 12000)
+
+
+def test_a_named_copy_with_other_vectors_is_replaced(tenants):
     birch = acting_for(tenants, BIRCH)
     fill(acting_for(tenants, ACME), "docs", 500)
     birch.ok("POST", "/collections", {"name": NAMED_COPY, "dimension": 3})

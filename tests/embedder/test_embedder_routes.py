@@ -23,13 +23,15 @@ from node import Node
 from python_clients import installed
 
 EMBED, COHERE, TEI = "/v1/embeddings", "/v1/rerank", "/rerank"
+COHERE_2 = "/v2/rerank"
 DOCUMENTS = ["a b c", "", "z " * 500, "q r", "a b c", "蜂 x"]
 
 
 @pytest.fixture(scope="module")
 def models(tmp_path_factory):
     root = tmp_path_factory.mktemp("models")
-    embedder = tiny_bert.write_model(root / "letters", tiny_bert.plain_files() | tiny_bert.sentence_files())
+    prompts = {"config_sentence_transformers.json": {"prompts": {"query": "q u ", "document": "d "}}}
+    embedder = tiny_bert.write_model(root / "letters", tiny_bert.plain_files() | tiny_bert.sentence_files() | prompts)
     return ["--model", embedder, "--reranker", tiny_bert.write_model(root / "pairs", tiny_bert.plain_files())]
 
 
@@ -72,6 +74,34 @@ def test_usage_counts_neither_padding_nor_what_is_cut_off(service):
     assert service.client().ok("POST", EMBED, {"input": ["a", "b c", "d " * 99]})["usage"]["total_tokens"] == 3 + 4 + 20
 
 
+@pytest.mark.parametrize(("input_type", "prompt"), [("query", "q u "), ("document", "d "), (None, "")])
+def test_the_input_type_chooses_the_prompt(service, input_type, prompt):
+    texts = ["a b", "", "z " * 50]
+    data = service.client().ok("POST", EMBED, {"input": texts, "input_type": input_type})["data"]
+    assert_embeds([each["embedding"] for each in data], [prompt + text for text in texts])
+
+
+def test_without_truncation_a_text_must_fit_with_its_prompt(service):
+    client = service.client()
+    body = {"input": ["a", "b " * 17, "c " * 17], "truncate": False}
+    assert client.ok("POST", EMBED, body | {"input_type": "document"})["usage"]["total_tokens"] == 4 + 20 + 20
+    refused = client.post(EMBED, body | {"input_type": "query"})
+    error = refused.json()["error"]
+    assert (refused.status, error["code"], error["param"]) == (400, "input_too_long", "input[1]")
+    assert "'input[1]' exceeds the model's 20 tokens" in error["message"]
+
+
+def test_version_2_of_coheres_rerank(service):
+    client = service.client()
+    body = {"model": "pairs", "query": "a b", "documents": DOCUMENTS, "top_n": 3}
+    expected = client.ok("POST", COHERE, body)["results"]
+    assert client.ok("POST", COHERE_2, body | {"max_tokens_per_doc": 2**63, "priority": 0})["results"] == expected
+    results = client.ok("POST", COHERE_2, body | {"top_n": None, "max_tokens_per_doc": 1})["results"]
+    scores = [1 / (1 + math.exp(-tiny_bert.logit("a b", document[:1]))) for document in DOCUMENTS]
+    found = {each["index"]: each["relevance_score"] for each in results}
+    assert found == pytest.approx(dict(enumerate(scores)), abs=1e-5)
+
+
 def test_both_rerank_protocols(service):
     client = service.client()
     logits = [tiny_bert.logit("a b", document) for document in DOCUMENTS]
@@ -107,7 +137,10 @@ REFUSALS = [
     (EMBED, {"input": "a", "model": 1}, 400, "'model' must be a string"),
     (EMBED, {"input": "a", "dimensions": 8}, 400, "must be 16"),
     (EMBED, {"input": "a", "encoding_format": "int8"}, 400, "'float' or 'base64'"),
-    (EMBED, {"input": "a", "input_type": "query"}, 400, "Unknown field 'input_type'"),
+    (EMBED, {"input": "a", "task": "query"}, 400, "Unknown field 'task'"),
+    (EMBED, {"input": "a", "input_type": "passage"}, 400, "'query' or 'document'"),
+    (EMBED, {"input": "a", "truncate": "END"}, 400, "true or false"),
+    (COHERE_2, {"query": "a", "documents": ["b"], "max_tokens_per_doc": 0}, 400, "positive integer"),
     (EMBED, {"input": "a" * 2**24}, 413, "larger than"),
     (COHERE, {"documents": ["a"]}, 400, "'query' must be a string"),
     (COHERE, {"query": "a", "documents": "b"}, 400, "array of strings"),
@@ -129,9 +162,10 @@ def test_bad_requests_are_refused_in_their_protocol(service, path, body, status,
     response = service.client().post(path, body)
     assert response.status == status
     answer = response.json()
-    assert message in (
-        answer["message"] if path == COHERE else answer["error"] if path == TEI else answer["error"]["message"]
-    )
+    if path in (COHERE, COHERE_2):
+        assert message in answer["message"]
+    else:
+        assert message in (answer["error"] if path == TEI else answer["error"]["message"])
 
 
 def test_a_compressed_body_is_refused(service):

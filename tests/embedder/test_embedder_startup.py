@@ -2,6 +2,7 @@
 
 import hashlib
 import json
+import socket
 import subprocess
 import threading
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -35,8 +36,36 @@ def mean(states):
     return states.mean(0)
 
 
+def prompted(prompts, pooling="mean_tokens", include_prompt=True, default=None):
+    files = sentence_files(pooling, ())
+    files["1_Pooling/config.json"]["include_prompt"] = include_prompt
+    return files | {"config_sentence_transformers.json": {"prompts": prompts, "default_prompt_name": default}}
+
+
+def after(prompt, pool=mean):
+    return pooled(pool, prepare=lambda text: prompt + text)
+
+
 # The files that differ from plain_files(), and the vectors of TEXTS or a part of the error.
+# A name ends with the input type, if there is one. The models named "pooled-" get an ONNX file that pools by CLS.
 MODELS = {
+    "own-prompt.query": (prompted({"query": "q ", "document": "d "}), after("q ")),
+    "own-prompt.document": (prompted({"query": "q ", "document": "d ", "passage": "p "}), after("d ")),
+    "passage.document": (prompted({"corpus": "c ", "passage": "p "}), after("p ")),
+    "no-input-type": (prompted({"query": "q ", "document": "d "}), pooled(mean)),
+    "not-the-default.document": (prompted({"query": "q "}, default="query"), pooled(mean)),
+    "left-out.query": (prompted({"query": "q u "}, include_prompt=False), after("q u ", lambda s: s[3:].mean(0))),
+    "left-out.document": (prompted({"query": "q u "}, include_prompt=False), pooled(mean)),
+    "left-out-max.query": (prompted({"query": "q "}, "max_tokens", False), after("q ", lambda s: s[2:].max(0))),
+    "left-out-cls.query": (prompted({"query": "q "}, "cls_token", False), after("q ", lambda s: s[0])),
+    "left-out-last.query": (prompted({"query": "q "}, "lasttoken", False), after("q ", lambda s: s[-1])),
+    "left-out-default": (
+        prompted({"p": "q "}, include_prompt=False, default="p"),
+        after("q ", lambda s: s[2:].mean(0)),
+    ),
+    "pooled-export": ({}, pooled(lambda states: states[0], words=46)),
+    "pooled-dense": (sentence_files(last=("Dense",)), pooled(lambda states: states[0])),
+    "pooled-left-out.query": (prompted({"query": "q "}, include_prompt=False), after("q ", lambda s: s[2:].mean(0))),
     "plain": ({}, pooled(mean, words=46)),
     "tokenizer-limit": ({"tokenizer_config.json": {"model_max_length": 6}}, pooled(mean, words=4)),
     "limit-beyond-positions": (sentence_files(last=(), tokens_max=999), pooled(mean, words=46)),
@@ -83,11 +112,27 @@ def outcomes(tmp_path_factory):
     root = tmp_path_factory.mktemp("models")
     program = """if True:
         import json, sys
-        from waggle_embedder import errors, model_files, models
-        for folder in sys.argv[2:]:
+        from pathlib import Path
+        import onnx
+        from waggle_embedder import bert_onnx, errors, model_files, models
+
+        def export_with_pooling(folder):
+            config = json.loads((folder / "config.json").read_text())
+            states, pooled = "last_hidden_state", "sentence_embedding"
+            model = onnx.load_from_string(bert_onnx.export_bert(folder / "model.safetensors", config, states))
+            model.graph.initializer.append(onnx.helper.make_tensor("cls", onnx.TensorProto.INT64, [], [0]))
+            model.graph.node.append(onnx.helper.make_node("Gather", [states, "cls"], [pooled], axis=1))
+            model.graph.output.append(onnx.helper.make_tensor_value_info(pooled, onnx.TensorProto.FLOAT, None))
+            onnx.save(model, folder / "model.onnx")
+
+        for folder in map(Path, sys.argv[2:]):
+            if folder.name.startswith("pooled-"):
+                export_with_pooling(folder)
+            input_type = folder.suffix[1:] or None
             try:
-                model = models.Embedder(model_files.locate(folder))
-                print(model.run(model.tokenize([model.prepare(text) for text in json.loads(sys.argv[1])])).tolist())
+                model = models.Embedder(model_files.locate(str(folder)))
+                batch = model.tokenize([model.prepare(text, input_type) for text in json.loads(sys.argv[1])])
+                print(model.run(batch, model.unpooled_tokens(input_type)).tolist())
             except errors.ModelError as error:
                 print(json.dumps(str(error)))
     """
@@ -123,7 +168,7 @@ class MockHub(BaseHTTPRequestHandler):
             answers[f"/api/models/{name}/revision/main"] = about
             answers |= {f"/{name}/resolve/{self.COMMIT}/{file}": value for file, value in files.items()}
         body = content(answers.get(self.path, {}))
-        self.send_response(200 if self.path in answers else 404)
+        self.send_response(self.server.failure or (200 if self.path in answers else 404))
         self.send_header("X-Repo-Commit", self.COMMIT)
         self.send_header("ETag", f'"{hashlib.sha256(body).hexdigest()}"')
         self.send_header("Content-Length", str(len(body)))
@@ -134,7 +179,7 @@ class MockHub(BaseHTTPRequestHandler):
 @pytest.fixture
 def hub(tmp_path):
     with ThreadingHTTPServer(("127.0.0.1", 0), MockHub) as server:
-        server.paths, server.repositories = [], {}
+        server.paths, server.repositories, server.failure = [], {}, None
         server.variables = {
             "HF_ENDPOINT": f"http://127.0.0.1:{server.server_port}",
             "HF_HUB_CACHE": str(tmp_path / "hub"),
@@ -178,6 +223,16 @@ def test_an_unknown_model_ends_the_process(hub):
     done = launch("--check", "--model", "makers/none", **hub.variables)
     assert done.returncode == 78
     assert "cannot load model 'makers/none': it is not a folder" in done.stderr
+
+
+def test_an_outage_of_the_hub_has_a_status_after_which_systemd_restarts(hub):
+    hub.failure = 503
+    with socket.socket() as deaf:
+        deaf.bind(("127.0.0.1", 0))
+        for endpoint in (f"http://127.0.0.1:{deaf.getsockname()[1]}", hub.variables["HF_ENDPOINT"]):
+            done = launch("--check", "--model", "makers/letters", **hub.variables | {"HF_ENDPOINT": endpoint})
+            assert done.returncode == 75, done.stderr
+    assert "\nRestartPreventExitStatus=2 78\n" in (REPOSITORY / "deploy/systemd/waggle-embedder.service.in").read_text()
 
 
 def test_other_addresses_need_a_key(tmp_path):

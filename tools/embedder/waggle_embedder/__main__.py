@@ -14,13 +14,14 @@ from typing import TypeVar
 
 from aiohttp import web
 
-from .errors import ModelError
+from .errors import DownloadError, ModelError
 from .model_files import ModelFiles, locate
 from .models import Embedder, Model, Reranker
 from .routes import Routes
 from .workers import Workers
 
 DRAIN_SECONDS_MAX = 10
+EXIT_TEMPORARY = 75  # EX_TEMPFAIL of sysexits.h
 EXIT_CONFIGURATION = 78  # EX_CONFIG of sysexits.h
 STOP_SIGNALS = (signal.SIGTERM, signal.SIGINT)
 
@@ -83,7 +84,7 @@ def load(kind: Callable[[ModelFiles], Loaded], name: str) -> Loaded:
     except Exception as error:  # ONNX Runtime, safetensors and the Hub's client have no common base class.
         cause = error if isinstance(error, ModelError) else f"{type(error).__name__}: {error}"
         log.error("cannot load model '%s': %s", name, cause)
-        sys.exit(EXIT_CONFIGURATION)
+        sys.exit(EXIT_TEMPORARY if isinstance(error, DownloadError) else EXIT_CONFIGURATION)
     log.info("loaded %s", ", ".join(f"{key} {value}" for key, value in model.describe().items()))
     return model
 

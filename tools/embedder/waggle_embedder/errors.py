@@ -5,6 +5,10 @@ class ModelError(Exception):
     """The model is missing, damaged or of a kind that is not supported."""
 
 
+class DownloadError(ModelError):
+    """The Hub could not be reached, or failed. Another attempt may succeed."""
+
+
 class RequestError(Exception):
     """`field` names the member of the request that is at fault, if one is."""
 

@@ -7,8 +7,9 @@ from pathlib import Path
 from typing import Any
 
 import huggingface_hub
+from huggingface_hub.errors import HfHubHTTPError, HFValidationError, OfflineModeIsEnabled
 
-from .errors import ModelError
+from .errors import DownloadError, ModelError
 
 
 class ModelFiles(ABC):
@@ -68,18 +69,33 @@ class HubRepository(ModelFiles):
     def find(self, file: str) -> Path | None:
         if file not in self._listing["files"]:
             return None
-        return Path(huggingface_hub.hf_hub_download(self.name, file, revision=self._listing["commit"]))
+        try:
+            return Path(huggingface_hub.hf_hub_download(self.name, file, revision=self._listing["commit"]))
+        except Exception as error:
+            raise _hub_failure(f"the Hugging Face Hub did not provide its {file}", error) from error
 
     def original(self) -> ModelFiles | None:
         name = self._listing["original"]
         return HubRepository(name, "main") if name else None
 
 
+def _hub_failure(message: str, error: Exception) -> ModelError:
+    """The Hub's client has several transports, each with its own errors, so this lists the permanent ones."""
+    cause: BaseException | None = error
+    while cause:
+        status = cause.response.status_code if isinstance(cause, HfHubHTTPError) else 0
+        is_refusal = 400 <= status < 500 and status not in (408, 429)
+        if is_refusal or isinstance(cause, HFValidationError | OfflineModeIsEnabled | PermissionError):
+            return ModelError(f"{message}: {error}")
+        cause = cause.__cause__
+    return DownloadError(f"{message}: {error}")
+
+
 def _fetch_listing(name: str, revision: str) -> dict[str, Any]:
     try:
         info = huggingface_hub.model_info(name, revision=revision, timeout=60)
     except Exception as error:  # The client lets the errors of its HTTP library through.
-        raise ModelError(f"it is not a folder, and the Hugging Face Hub did not provide it: {error}") from error
+        raise _hub_failure("it is not a folder, and the Hugging Face Hub did not provide it", error) from error
     card = info.card_data.to_dict() if info.card_data else {}
     bases = card.get("base_model") or []
     bases = [bases] if isinstance(bases, str) else bases

@@ -1,4 +1,4 @@
-"""Reads how sentence-transformers would run a model: its length limit, pooling and normalization."""
+"""Reads how sentence-transformers would run a model: its length limit, prompts, pooling and normalization."""
 
 from dataclasses import dataclass
 from typing import Any
@@ -12,6 +12,8 @@ POOLING_MODES = {
     "pooling_mode_max_tokens": "max",
     "pooling_mode_lasttoken": "lasttoken",
 }
+# The prompts that encode_query and encode_document look for. Neither falls back to the default prompt.
+PROMPT_NAMES = {"query": ("query",), "document": ("document", "passage", "corpus")}
 # A tokenizer without a limit states a huge one.
 TOKENS_MAX = 32768
 
@@ -21,10 +23,12 @@ class EmbeddingSettings:
     """The defaults are those of sentence-transformers for a model that has no modules.json."""
 
     tokens_max: int
+    prompts: dict[str | None, str]  # By input type. None has the default prompt.
     pooling: str = "mean"
+    pools_prompt: bool = True
     normalize: bool = False
     lowercase: bool = False
-    prompt: str = ""
+    unsupported: str | None = None  # Why only the model's own ONNX graph can pool its tokens.
 
 
 def architecture_tokens_max(files: ModelFiles) -> int:
@@ -43,33 +47,40 @@ def embedding_settings(files: ModelFiles) -> EmbeddingSettings:
     tokens_max = architecture_tokens_max(files)
     if files.find("modules.json") is None:
         files = files.original() or files
+    general = files.json("config_sentence_transformers.json") or {}
+    named = general.get("prompts") or {}
+    prompts: dict[str | None, str] = {
+        input_type: next((named[name] for name in names if named.get(name)), "")
+        for input_type, names in PROMPT_NAMES.items()
+    }
     modules = files.json("modules.json")
     if modules is None:
-        return EmbeddingSettings(tokens_max)
+        return EmbeddingSettings(tokens_max, prompts)
     kinds = [module["type"].rpartition(".")[2] for module in modules]
+    pooling = {}
+    if "Pooling" in kinds:
+        pooling_file = f"{modules[kinds.index('Pooling')]['path']}/config.json"
+        files.require(pooling_file)
+        pooling = files.json(pooling_file)
+    modes = _pooling_modes(pooling)
+    unsupported = None
     if kinds not in (["Transformer", "Pooling"], ["Transformer", "Pooling", "Normalize"]):
-        raise ModelError(f"its modules are {', '.join(kinds)}; only Transformer, Pooling and Normalize are supported")
-    pooling_file = f"{modules[1]['path']}/config.json"
-    files.require(pooling_file)
-    pooling = files.json(pooling_file)
+        unsupported = f"its modules are {', '.join(kinds)}; only Transformer, Pooling and Normalize are supported"
+    elif len(modes) != 1 or modes[0] not in POOLING_MODES.values():
+        unsupported = f"its pooling is {modes}; supported is one of {', '.join(POOLING_MODES.values())}"
     transformer = files.json("sentence_bert_config.json") or {}
-    general = files.json("config_sentence_transformers.json") or {}
-    prompt = (general.get("prompts") or {}).get(general.get("default_prompt_name"), "")
-    if prompt and not pooling.get("include_prompt", True):
-        raise ModelError("its pooling leaves out the prompt, which is not supported")
     return EmbeddingSettings(
         tokens_max=min(transformer.get("max_seq_length") or tokens_max, tokens_max),
-        pooling=_pooling_mode(pooling),
-        normalize="Normalize" in kinds,
+        prompts=prompts | {None: named.get(general.get("default_prompt_name"), "")},
+        pooling="+".join(modes),
+        pools_prompt=pooling.get("include_prompt", True),
+        normalize=kinds[-1:] == ["Normalize"],
         lowercase=bool(transformer.get("do_lower_case")),
-        prompt=prompt,
+        unsupported=unsupported,
     )
 
 
-def _pooling_mode(config: dict[str, Any]) -> str:
-    modes = [POOLING_MODES.get(key, key) for key, on in config.items() if key.startswith("pooling_mode_") and on]
+def _pooling_modes(config: dict[str, Any]) -> list[str]:
     if stated := config.get("pooling_mode"):
-        modes = [stated] if isinstance(stated, str) else stated
-    if len(modes) != 1 or modes[0] not in POOLING_MODES.values():
-        raise ModelError(f"its pooling is {modes}; supported is one of {', '.join(POOLING_MODES.values())}")
-    return modes[0]
+        return [stated] if isinstance(stated, str) else list(stated)
+    return [POOLING_MODES.get(key, key) for key, on in config.items() if key.startswith("pooling_mode_") and on]

@@ -1,5 +1,6 @@
 """The embedding model and the reranker. Both are immutable once loaded, and any thread may call them."""
 
+import bisect
 from abc import ABC, abstractmethod
 from collections.abc import Sequence
 from typing import Any
@@ -19,6 +20,9 @@ Integers = NDArray[np.int64]
 Input = str | tuple[str, str]
 
 ONNX_FILES = ("onnx/model.onnx", "model.onnx")
+TOKEN_OUTPUTS = ("last_hidden_state", "token_embeddings")
+# An export of a whole sentence-transformers model has the result of all its modules in this output.
+POOLED_OUTPUT = "sentence_embedding"
 
 
 def onnx_graph(files: ModelFiles, output: str) -> str | bytes:
@@ -38,7 +42,10 @@ def onnx_graph(files: ModelFiles, output: str) -> str | bytes:
 class Model(ABC):
     """A tokenizer and a transformer. One call uses one core; the worker pool provides the parallelism."""
 
-    def __init__(self, files: ModelFiles, tokens_max: int, outputs: Sequence[str]) -> None:
+    def __init__(
+        self, files: ModelFiles, tokens_max: int, outputs: Sequence[str], preferred: str | None = None
+    ) -> None:
+        """It reads the output `preferred` if the graph has it, and otherwise the first of `outputs` that it has."""
         self.name = files.name
         self.tokens_max = tokens_max
         tokenizers.set_max_threads(1)
@@ -57,7 +64,7 @@ class Model(ABC):
         if unknown := set(self._inputs) - {"input_ids", "token_type_ids", "attention_mask"}:
             raise ModelError(f"its ONNX graph needs inputs that are not supported: {', '.join(sorted(unknown))}")
         offered = [each.name for each in self._session.get_outputs()]
-        self._output = [name for name in outputs if name in offered][:1]
+        self._output = [name for name in (preferred, *outputs) if name in offered][:1]
         if not self._output:
             raise ModelError(f"its ONNX graph has no output {outputs[0]}, only {', '.join(offered)}")
 
@@ -69,8 +76,8 @@ class Model(ABC):
         one_more = tokenizers.Truncation(self.tokens_max + 1)
         return [len(self._tokenizer.encode(each, truncation=one_more)) <= self.tokens_max for each in inputs]
 
-    def run(self, batch: Sequence[tokenizers.Encoding]) -> Floats:
-        """One row for each encoding."""
+    def run(self, batch: Sequence[tokenizers.Encoding], unpooled_tokens: int = 0) -> Floats:
+        """One row for each encoding. The model reads the first `unpooled_tokens`, but pooling leaves them out."""
         ids = np.full((len(batch), max(1, *map(len, batch))), self._pad_id, np.int64)
         types, mask = np.zeros_like(ids), np.zeros_like(ids)
         for row, encoding in enumerate(batch):
@@ -79,6 +86,7 @@ class Model(ABC):
             mask[row, : len(encoding)] = 1
         feed = {"input_ids": ids, "token_type_ids": types, "attention_mask": mask}
         (output,) = self._session.run(self._output, {name: feed[name] for name in self._inputs})
+        mask[:, :unpooled_tokens] = 0
         rows = self._reduce(output.astype(np.float32, copy=False), mask)
         if not np.isfinite(rows).all():
             raise ModelError("its output is not finite")
@@ -94,22 +102,46 @@ class Model(ABC):
 class Embedder(Model):
     def __init__(self, files: ModelFiles) -> None:
         self._settings = embedding_settings(files)
-        super().__init__(files, self._settings.tokens_max, ("last_hidden_state", "token_embeddings"))
-        self.dimension: int = self.run(self.tokenize(["a"])).shape[1]
+        # A graph's own pooling cannot be told where the prompt ends.
+        leaves_out_prompts = not self._settings.pools_prompt and any(self._settings.prompts.values())
+        super().__init__(files, self._settings.tokens_max, TOKEN_OUTPUTS, None if leaves_out_prompts else POOLED_OUTPUT)
+        self._pooling = POOLED_OUTPUT if self._output == [POOLED_OUTPUT] else self._settings.pooling
+        if self._settings.unsupported and self._pooling != POOLED_OUTPUT:
+            remedy = "" if leaves_out_prompts else f", unless its ONNX graph has the output {POOLED_OUTPUT}"
+            raise ModelError(self._settings.unsupported + remedy)
+        self._unpooled_tokens = self._prompt_lengths(files) if leaves_out_prompts else {}
+        (sample,) = self.run(self.tokenize(["a"]))
+        self.dimension = len(sample)
+        self._is_normalized = bool(abs(np.linalg.norm(sample) - 1) < 1e-3)
 
-    def prepare(self, text: str) -> str:
+    def prepare(self, text: str, input_type: str | None = None) -> str:
         """What sentence-transformers does to a text before the tokenizer sees it."""
-        text = (self._settings.prompt + text).strip()
+        text = (self._settings.prompts.get(input_type, "") + text).strip()
         return text.lower() if self._settings.lowercase else text
+
+    def unpooled_tokens(self, input_type: str | None) -> int:
+        return self._unpooled_tokens.get(input_type, 0)
+
+    def _prompt_lengths(self, files: ModelFiles) -> dict[str | None, int]:
+        """As sentence-transformers counts them: with the special tokens before a prompt, but not the one after it."""
+        added = files.json("tokenizer.json").get("added_tokens") or []
+        special = {token["id"] for token in added if token.get("special")} | set(self._tokenizer.encode("").ids)
+        lengths = {}
+        for input_type, prompt in self._settings.prompts.items():
+            if prompt and (ids := list(self._tokenizer.encode(self.prepare("", input_type)).ids)):
+                lengths[input_type] = len(ids) - (ids[-1] in special)
+        return lengths
 
     def _reduce(self, output: Floats, mask: Integers) -> Floats:
         lengths = np.maximum(mask.sum(axis=1), 1)
         pooled: Floats
-        match self._settings.pooling:
+        match self._pooling:
+            case "sentence_embedding":
+                pooled = output
             case "cls":
                 pooled = output[:, 0]
             case "lasttoken":
-                pooled = output[np.arange(len(output)), lengths - 1]
+                pooled = output[np.arange(len(output)), mask.argmax(axis=1) + lengths - 1]
             case "max":
                 pooled = np.where(mask[:, :, None] == 1, output, -1e9).max(axis=1)
             case _:
@@ -120,7 +152,7 @@ class Embedder(Model):
         return pooled.copy()
 
     def describe(self) -> dict[str, Any]:
-        details = {"pooling": self._settings.pooling, "normalized": self._settings.normalize}
+        details = {"pooling": self._pooling, "normalized": self._is_normalized}
         return {**super().describe(), "dimension": self.dimension, **details}
 
 
@@ -132,6 +164,18 @@ class Reranker(Model):
         shape = self.run(self.tokenize([("a", "b")])).shape
         if shape != (1, 1):
             raise ModelError(f"it gives {np.prod(shape)} scores for a pair of texts, and a reranker gives one")
+
+    def shorten(self, texts: Sequence[str], tokens_max: int) -> list[str]:
+        """Cuts each text after so many tokens. The tokenizer reports no offsets, hence the search."""
+        one_more = tokenizers.Truncation(tokens_max + 1)
+
+        def is_long(text: str) -> bool:
+            return len(self._tokenizer.encode(text, add_special_tokens=False, truncation=one_more)) > tokens_max
+
+        def start_of(text: str) -> str:
+            return text[: bisect.bisect(range(len(text)), False, key=lambda last: is_long(text[: last + 1]))]
+
+        return [start_of(text) if is_long(text) else text for text in texts]
 
     def _reduce(self, output: Floats, mask: Integers) -> Floats:
         return output

@@ -16,6 +16,8 @@ SHOWN_CHARACTERS_MAX = 100
 class EmbeddingRequest:
     texts: list[str]
     base64: bool
+    input_type: str | None
+    truncate: bool
 
 
 @dataclass(frozen=True)
@@ -26,6 +28,7 @@ class RerankRequest:
     top_n: int | None = None
     raw_scores: bool = False
     truncate: bool = True
+    document_tokens_max: int | None = None
 
 
 def shown(text: str) -> str:
@@ -96,27 +99,38 @@ def _strings(name: str, values: list[Any], advice: str = "") -> list[str]:
 
 
 def openai_embedding_request(data: bytes, model: str, dimension: int) -> EmbeddingRequest:
-    body = _Body(data, "input", "model", "encoding_format", "dimensions", "user")
+    body = _Body(data, "input", "model", "encoding_format", "dimensions", "user", "input_type", "truncate")
     body.expect_model(model)
     if body.count("dimensions") not in (None, dimension):
         raise invalid(f"'dimensions' must be {dimension}; the vectors of '{model}' are not shortened", "dimensions")
     encoding = body.text("encoding_format", "float")
     if encoding not in ("float", "base64"):
         raise invalid("'encoding_format' must be 'float' or 'base64'", "encoding_format")
+    input_type = body.members.get("input_type")
+    if input_type not in (None, "query", "document"):
+        raise invalid("'input_type' must be 'query' or 'document'", "input_type")
+    truncate = body.flag("truncate", True)
     given = body.members.get("input")
     if not isinstance(given, str | list) or given == []:
         raise invalid("'input' must be a string or a non-empty array of strings", "input")
     texts = [given] if isinstance(given, str) else body.array("input")
     advice = "; token ids are not accepted, because they depend on the client's tokenizer"
-    return EmbeddingRequest(_strings("input", texts, advice), encoding == "base64")
+    return EmbeddingRequest(_strings("input", texts, advice), encoding == "base64", input_type, truncate)
 
 
 def cohere_rerank_request(data: bytes, model: str) -> RerankRequest:
-    body = _Body(data, "query", "documents", "model", "top_n", "return_documents")
+    """Of either version. `priority` orders the requests of one of Cohere's customers, and is ignored."""
+    body = _Body(data, "query", "documents", "model", "top_n", "return_documents", "max_tokens_per_doc", "priority")
     body.expect_model(model)
     documents = [each.get("text") if isinstance(each, dict) else each for each in body.array("documents")]
     texts = _strings("documents", documents, ", or an object with the string 'text'")
-    return RerankRequest(body.query(), texts, body.flag("return_documents", False), top_n=body.count("top_n"))
+    return RerankRequest(
+        body.query(),
+        texts,
+        body.flag("return_documents", False),
+        top_n=body.count("top_n"),
+        document_tokens_max=body.count("max_tokens_per_doc"),
+    )
 
 
 def tei_rerank_request(data: bytes) -> RerankRequest:

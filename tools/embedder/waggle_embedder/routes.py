@@ -19,6 +19,7 @@ from .workers import Workers
 
 BODY_BYTES_MAX = 16 * 1024 * 1024
 BODY_SECONDS_MAX = 30
+COHERE_PATHS = ("/v1/rerank", "/v2/rerank")
 
 log = logging.getLogger(__name__)
 
@@ -34,7 +35,7 @@ def _refusal(path: str, error: RequestError) -> web.Response:
     """Each protocol's clients look for the message in another place."""
     if path == "/rerank":
         response = _json({"error": str(error), "error_type": error.code}, error.status)
-    elif path == "/v1/rerank":
+    elif path in COHERE_PATHS:
         response = _json({"message": str(error), "code": error.code}, error.status)
     else:
         kind = "server_error" if error.status >= 500 else "invalid_request_error"
@@ -86,7 +87,7 @@ class Routes:
             except RequestError as error:
                 refused = error
             except (web.HTTPNotFound, web.HTTPMethodNotAllowed) as error:
-                routes = "POST /v1/embeddings, POST /v1/rerank, POST /rerank and GET /health"
+                routes = "POST /v1/embeddings, POST /v1/rerank, POST /v2/rerank, POST /rerank and GET /health"
                 refused = RequestError(error.status, "unknown_route", f"The routes are {routes}")
             except Exception:
                 log.exception("a request failed")
@@ -97,7 +98,8 @@ class Routes:
         application = web.Application(client_max_size=BODY_BYTES_MAX, middlewares=[web.middleware(errors)])
         application.router.add_get("/health", self._health)
         application.router.add_post("/v1/embeddings", self._embeddings)
-        application.router.add_post("/v1/rerank", self._cohere_rerank)
+        for path in COHERE_PATHS:
+            application.router.add_post(path, self._cohere_rerank)
         application.router.add_post("/rerank", self._tei_rerank)
         return application
 
@@ -122,7 +124,12 @@ class Routes:
     async def _embeddings(self, request: web.Request) -> web.Response:
         model = self._embedder
         asked = protocols.openai_embedding_request(await _body(request), model.name, model.dimension)
-        vectors, tokens = await self._workers.infer(model, [model.prepare(text) for text in asked.texts])
+        texts = [model.prepare(text, asked.input_type) for text in asked.texts]
+        if not asked.truncate and not all(fits := await self._workers.fits(model, texts)):
+            field = f"input[{fits.index(False)}]"
+            message = f"'{field}' exceeds the model's {model.tokens_max} tokens; shorten it, or set 'truncate' to true"
+            raise RequestError(400, "input_too_long", message, field)
+        vectors, tokens = await self._workers.infer(model, texts, model.unpooled_tokens(asked.input_type))
         rows = [base64.b64encode(row.astype("<f4").tobytes()).decode() if asked.base64 else row for row in vectors]
         data = [{"object": "embedding", "index": index, "embedding": row} for index, row in enumerate(rows)]
         usage = {"prompt_tokens": tokens, "total_tokens": tokens}
@@ -155,7 +162,10 @@ class Routes:
 
     async def _rank(self, model: Reranker, asked: protocols.RerankRequest) -> tuple[list[tuple[int, float]], int]:
         """Positions and scores, best first and ties in the request's order, and the number of tokens read."""
-        pairs = [(asked.query.strip(), document.strip()) for document in asked.documents]
+        documents = asked.documents
+        if asked.document_tokens_max and asked.document_tokens_max < model.tokens_max:
+            documents = await self._workers.shorten(model, documents, asked.document_tokens_max)
+        pairs = [(asked.query.strip(), document.strip()) for document in documents]
         if not asked.truncate and not all(fits := await self._workers.fits(model, pairs)):
             message = f"The query and text {fits.index(False)} exceed {model.tokens_max} tokens; set 'truncate' to true"
             raise RequestError(413, "input_too_long", message)

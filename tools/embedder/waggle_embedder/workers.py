@@ -3,12 +3,13 @@
 import asyncio
 from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
+from functools import partial
 from typing import TypeVar
 
 import numpy as np
 
 from .batching import batches_by_length
-from .models import Floats, Input, Model
+from .models import Floats, Input, Model, Reranker
 
 Item = TypeVar("Item")
 Result = TypeVar("Result")
@@ -26,18 +27,22 @@ class Workers:
     def close(self) -> None:
         self._pool.shutdown(cancel_futures=True)
 
-    async def infer(self, model: Model, inputs: Sequence[Input]) -> tuple[Floats, int]:
+    async def infer(self, model: Model, inputs: Sequence[Input], unpooled_tokens: int = 0) -> tuple[Floats, int]:
         """A row for each input, in their order, and the number of tokens that the model read."""
         if not inputs:
             return np.empty((0, 1), np.float32), 0
         encodings = await self._map_slices(model.tokenize, inputs)
         lengths = [len(encoding) for encoding in encodings]
         batches = batches_by_length(lengths)
-        rows = await self._map(model.run, [[encodings[position] for position in batch] for batch in batches])
+        run = partial(model.run, unpooled_tokens=unpooled_tokens)
+        rows = await self._map(run, [[encodings[position] for position in batch] for batch in batches])
         return np.concatenate(rows)[np.argsort(np.concatenate(batches))], sum(lengths)
 
     async def fits(self, model: Model, inputs: Sequence[Input]) -> list[bool]:
         return await self._map_slices(model.fits, inputs)
+
+    async def shorten(self, model: Reranker, texts: Sequence[str], tokens_max: int) -> list[str]:
+        return await self._map_slices(partial(model.shorten, tokens_max=tokens_max), texts)
 
     async def _map_slices(self, job: Callable[[Sequence[Item]], list[Result]], items: Sequence[Item]) -> list[Result]:
         size = INPUTS_PER_TOKENIZER_JOB

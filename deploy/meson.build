@@ -15,7 +15,10 @@ install_data('systemd/waggle.sysusers', rename: 'waggle.conf', install_dir: 'lib
 configure_file(input: 'systemd/waggle-embedder.service.in', output: 'waggle-embedder.service',
   configuration: install_paths + {'embedder_dir': prefix / embedder_dir}, install_dir: 'lib/systemd/system')
 install_subdir('../tools/embedder', strip_directory: true, install_dir: embedder_dir,
-  exclude_files: ['README.md', 'up.sh'], exclude_directories: ['waggle_embedder/__pycache__'])
+  exclude_files: ['README.md', 'up.sh'], exclude_directories: ['waggle_embedder/__pycache__', 'waggle_extract/__pycache__'])
+# A relative link also works in a staging directory.
+install_symlink('waggle-extract', install_dir: get_option('bindir'),
+  pointing_to: (get_option('bindir') == 'bin' ? '..' : prefix) / embedder_dir / 'waggle-extract')
 
 install_data('../README.md', '../CHANGELOG.md', install_dir: doc_dir)
 install_subdir('../docs', install_dir: doc_dir)

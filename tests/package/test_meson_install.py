@@ -33,8 +33,13 @@ def prefix(staged):
     return staged / "usr/local"
 
 
-def test_only_the_two_programs_are_installed(prefix):
-    assert sorted(path.name for path in (prefix / "bin").iterdir()) == ["wagglectl", "waggled"]
+def test_only_the_programs_are_installed(prefix):
+    assert sorted(path.name for path in (prefix / "bin").iterdir()) == ["waggle-extract", "wagglectl", "waggled"]
+
+
+def test_the_extractor_is_linked_to_its_launcher(prefix):
+    assert (prefix / "bin/waggle-extract").samefile(prefix / "share/waggle/embedder/waggle-extract")
+    assert os.access(prefix / "bin/waggle-extract", os.X_OK)
 
 
 def test_the_unit_names_the_installed_files(staged, prefix):

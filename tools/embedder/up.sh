@@ -9,6 +9,12 @@ embedder_pid() {
   grep -qsa 'waggle[-_]embedder' "/proc/$pid/cmdline" && say "$pid"
 }
 
+# The node and its sample work without the extractor, so a failure does not end `up`.
+install_extractor() {
+  tools/embedder/waggle-extract --install >/dev/null ||
+    say "PDF, Office and HTML files cannot be read until tools/embedder/waggle-extract --install succeeds"
+}
+
 # start_embedder PORT: also writes the node's providers file. Port 0 is any free one.
 start_embedder() {
   local log=$RUN_DIR/embedder.log line

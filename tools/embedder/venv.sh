@@ -1,0 +1,41 @@
+# shellcheck shell=bash
+# The virtual environment of a launcher in this folder.
+
+# describe_venv NAME VARIABLE REQUIREMENTS: sets `venv`, which the environment variable VARIABLE overrides.
+describe_venv() {
+  local folder default
+  venv_variable=$2 requirements=$3 folder=$(dirname "${BASH_SOURCE[0]}")
+  if [[ -f $folder/../../waggle ]]; then
+    default=$folder/../../build/$1/venv
+  else
+    default=${XDG_CACHE_HOME:-${HOME:-~}/.cache}/waggle/$1-venv
+  fi
+  venv=$(realpath -m -- "${!venv_variable:-$default}")
+  python=${EMBEDDER_PYTHON:-/usr/bin/python3}
+}
+
+fail() {
+  echo "${0##*/}: $1" >&2
+  exit "${2:-1}"
+}
+
+# A virtual environment holds absolute paths, so it is also out of date when it has moved.
+wanted_stamp() { echo "$venv" && "$python" -S -c 'import sys; print(sys.version_info[:2])' && cat "$requirements"; }
+is_current() { [[ -f $venv/installed && $(<"$venv/installed") == "$(wanted_stamp 2>/dev/null)" ]]; }
+
+# install_venv [PIP_OPTION…]: does nothing if the environment is current.
+install_venv() {
+  if is_current; then return 0; fi
+  mkdir -p "$(dirname "$venv")"
+  (
+    flock 9
+    if is_current; then exit 0; fi
+    [[ -f $venv/pyvenv.cfg || -z $(ls -A "$venv" 2>/dev/null) ]] ||
+      fail "$venv is not a virtual environment and not empty; set $venv_variable to another directory"
+    echo "installing the Python packages of ${0##*/} into $venv" >&2
+    "$python" -m venv --clear "$venv" >&2 || fail "cannot create $venv; on Debian, install python3-venv"
+    "$venv/bin/pip" install --quiet --no-deps --only-binary :all: "$@" -r "$requirements" >&2 ||
+      fail "pip could not install $requirements"
+    wanted_stamp >"$venv/installed"
+  ) 9>"$venv.lock"
+}

@@ -38,6 +38,20 @@ def test_line_ends(check, newline, encoding):
     assert check(text.replace("\n", newline), encoding=encoding) == check(text)
 
 
+@pytest.mark.parametrize(
+    "text, message",
+    [
+        ("server:\n\tport: 1\n", "2: not valid YAML: the line is indented with a tab"),
+        ("server:\n  port:\u00a01\n  host: x\n", "2: not valid YAML: a no-break space"),
+        ("server:\u00a0\n  port: 1\n", "1: not valid YAML: a no-break space"),
+        ("server:\n\u00a0\u00a0port: 1\n", "2: a no-break space"),
+        ("server:\n  port:\u00a01\n", "2: a no-break space"),
+    ],
+)
+def test_an_invisible_character_is_named(check, text, message):
+    assert f"config.yml:{message}" in check(text, code=78)
+
+
 def test_a_carriage_return_is_no_part_of_a_listed_secret(check, tmp_path):
     write(tmp_path / "secrets", "a" * 31 + "\r\n" + "b" * 32 + "\r\n")
     assert "at least 32 bytes" in check("hub.inbound.secrets_file: secrets", code=78)

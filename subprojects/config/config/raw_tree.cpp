@@ -5,6 +5,7 @@
 #include <yaml-cpp/mark.h>
 #include <yaml-cpp/parser.h>
 
+#include <algorithm>
 #include <sstream>
 
 namespace waggle {
@@ -23,6 +24,32 @@ std::string with_line_feeds(std::string text) {
   for (std::size_t at = 0; at + width <= text.size(); at += width)
     if (text.compare(at, width, cr) == 0 && text.compare(at + width, width, lf) != 0) text.replace(at, width, lf);
   return text;
+}
+
+constexpr std::string_view no_break_space = "\xC2\xA0";
+constexpr std::string_view no_break_advice = "a no-break space (U+00A0) stands where YAML needs a space; replace it";
+
+/// Where text that was copied from a web page has one: in the indentation, or behind the colon or the dash.
+bool has_no_break_gap(std::string_view line) {
+  line.remove_prefix(std::min(line.find_first_not_of(" -"), line.size()));
+  if (line.starts_with(no_break_space)) return true;
+  const auto colon = line.find_first_of(":#'\"");
+  return colon != line.npos && line[colon] == ':' && line.substr(colon + 1).starts_with(no_break_space);
+}
+
+/// yaml-cpp reports an invisible character by what it breaks, which can be some lines later. Names the last one up to there.
+void name_invisible_cause(const std::string& text, config_problem& problem) {
+  std::istringstream lines(with_line_feeds(text));
+  const int last = problem.line;
+  std::string line;
+  for (int number = 1; number <= last && std::getline(lines, line); ++number) {
+    const auto content = line.find_first_not_of(" \t\r");
+    if (content == line.npos || line[content] == '#') continue;
+    const bool tab = line.find('\t') < content;
+    if (!tab && !has_no_break_gap(line)) continue;
+    problem.line = number;
+    problem.message = "not valid YAML: " + std::string(tab ? "the line is indented with a tab; use spaces" : no_break_advice);
+  }
 }
 
 /// Builds the tree from events. yaml-cpp's own nodes would merge duplicate keys and lose the lines of keys.
@@ -49,6 +76,7 @@ class tree_builder final : public YAML::EventHandler {
                 const std::string& text) override {
     refuse_anchor(mark, anchor);
     if (tag != "?" && tag != "!" && !tag.empty()) complain(mark, "tags (" + tag + ") are not supported");
+    if (tag == "?" && begins_line(mark) && has_no_break_gap(text)) complain(mark, std::string(no_break_advice));
     raw_value v;
     v.kind = raw_value::shape::scalar;
     v.text = text;
@@ -78,6 +106,12 @@ class tree_builder final : public YAML::EventHandler {
 
   void complain(const YAML::Mark& mark, std::string message) {
     problems_.push_back({std::string(file_), mark.line + 1, "", std::move(message)});
+  }
+  /// Whether a scalar stands where a key does, or where one was probably meant.
+  bool begins_line(const YAML::Mark& mark) const {
+    if (stack_.empty()) return true;
+    const auto& top = stack_.back();
+    return top.value.kind == raw_value::shape::map && (!top.has_key || top.key.line <= mark.line);
   }
   void refuse_anchor(const YAML::Mark& mark, YAML::anchor_t anchor) {
     if (anchor != 0) complain(mark, "anchors (&name) are not supported");
@@ -133,6 +167,8 @@ raw_value parse_yaml(const std::string& text, std::string_view file, std::vector
     return root;
   } catch (const YAML::Exception& e) {
     problems.push_back({std::string(file), e.mark.line + 1, "", "not valid YAML: " + e.msg});
+    if (e.msg == YAML::ErrorMsg::MAP_VALUE || e.msg == YAML::ErrorMsg::END_OF_MAP || e.msg == YAML::ErrorMsg::TAB_IN_INDENTATION)
+      name_invisible_cause(text, problems.back());
   } catch (const std::exception& e) {
     problems.push_back({std::string(file), 0, "", std::string("not valid YAML: ") + e.what()});
   }

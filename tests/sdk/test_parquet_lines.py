@@ -243,6 +243,16 @@ def test_count_and_a_table_without_rows(tables, sound, tmp_path):
     assert rows_of(tables, tmp_path / "none.parquet") == ([], [])
 
 
+def test_a_footer_that_counts_no_rows(tables, tmp_path):
+    path = tmp_path / "f.parquet"
+    tables.run("pq.write_table(pa.table({'n': range(6)}), path, row_group_size=3)", path=path)
+    # In Thrift, the total of 6 stands before the list of the two groups.
+    before, after = path.read_bytes().split(b"\x16\x0c\x19\x2c")
+    path.write_bytes(before + b"\x16\x00\x19\x2c" + after)
+    assert rows_of(tables, path) == ([{"n": n} for n in range(6)], [])
+    assert convert(tables, "--count", path).stdout == "6\n"
+
+
 @pytest.mark.parametrize(
     ("damage", "reason"),
     [

@@ -131,6 +131,11 @@ def _partitions_of(path: Path) -> dict[str, pa.Scalar]:
     return found
 
 
+def _row_count(metadata: pq.FileMetaData) -> int:
+    """Some writers leave the footer's total at 0, and count only the rows of each group."""
+    return int(metadata.num_rows or sum(metadata.row_group(n).num_rows for n in range(metadata.num_row_groups)))
+
+
 def _with_constant(batches: Iterator[pa.RecordBatch], name: str, value: pa.Scalar) -> Iterator[pa.RecordBatch]:
     for batch in batches:
         yield batch.append_column(name, pa.repeat(value, len(batch)))
@@ -147,10 +152,10 @@ class ParquetFile:
             try:
                 _check_format(self._file)
                 self._parquet = self._open("ns")
+                self.count = _row_count(self._parquet.metadata)
             except BaseException:
                 self.close()
                 raise
-        self.count: int = self._parquet.metadata.num_rows
 
     def close(self) -> None:
         self._file.close()

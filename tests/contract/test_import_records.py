@@ -202,8 +202,7 @@ def test_an_edited_file_without_ids_says_what_it_replaces(importer):
         {"columns": ["text", "emb"], "index": [0, 1], "data": [["x", [0.5, 1]], ["y", [1, 0.5]]]},
         {"id": {"0": 1, "1": 2}, "text": {"0": "x", "1": "y"}},
         {"0": {"id": 1, "text": "x"}, "1": {"id": 2, "text": "y"}},
-        {"ids": [11, 12], "documents": ["x", "y"]},
-        {"ids": ["a", "b"], "embeddings": [[0.5, 1], [1, 0.5]], "uris": None},
+        {"id": {"0": 1, "1": 2}, "vector": {"0": [0.5, 1], "1": [1, 0.5]}},
     ],
 )
 def test_a_table_in_one_object_is_not_taken_for_a_record(importer, table):

@@ -21,22 +21,22 @@ char parse_delimiter(const std::string& given) {
 
 void add_column_type(reader_options& reader, const std::string& given) {
   const auto equals = given.rfind('=');
-  for (const auto type :
-       {column_type::text, column_type::integer, column_type::number, column_type::boolean, column_type::json}) {
+  for (const auto type : {column_type::text, column_type::integer, column_type::number, column_type::boolean,
+                          column_type::json, column_type::date}) {
     if (equals == std::string::npos || given.substr(equals + 1) != column_type_name(type)) continue;
     reader.column_types[given.substr(0, equals)] = type;
     return;
   }
-  throw CLI::ValidationError("--column-type", "takes NAME=text, integer, number, boolean or json, not " + given);
+  throw CLI::ValidationError("--column-type", "takes NAME=text, integer, number, boolean, json or date, not " + given);
 }
 
 void add_field_options(CLI::App& command, import_options& options) {
   reader_options& reader = options.reader;
-  command.add_option("--id-field", reader.id_field, "Field, column or array with the point id (default id)")
+  command.add_option("--id-field", reader.id_field, "Field, path, column or array with the point id (default id)")
       ->each([&reader](const std::string&) { reader.id_field_given = true; });
   auto* vector = command.add_option("--vector-field", reader.vector_field,
-                                    "Field, column or array with the vector (default: detected)");
-  command.add_option("--text-field", reader.text_field, "Field, column or array with the text (default text)")
+                                    "Field, path, column or array with the vector (default: detected)");
+  command.add_option("--text-field", reader.text_field, "Field, path, column or array with the text (default text)")
       ->each([&reader](const std::string&) { reader.text_field_given = true; });
   command.add_option("--payload-fields", reader.payload_fields, "Keep only these comma-separated payload fields")
       ->delimiter(',');
@@ -53,12 +53,21 @@ void add_field_options(CLI::App& command, import_options& options) {
 void add_table_options(CLI::App& command, reader_options& reader) {
   add_dialect_options(command, reader);
   command
+      .add_option_function<std::string>(
+          "--date-order",
+          [&reader](const std::string& given) {
+            reader.order_of_dates = given == "dmy" ? date_order::dmy : date_order::mdy;
+            if (given == "ymd") reader.order_of_dates = date_order::ymd;
+          },
+          "Order of day, month and year in the dates of delimited text (default: detected)")
+      ->check(CLI::IsMember({"dmy", "mdy", "ymd"}));
+  command
       .add_option_function<std::vector<std::string>>(
           "--column-type",
           [&reader](const std::vector<std::string>& all) {
             for (const auto& given : all) add_column_type(reader, given);
           },
-          "Comma-separated NAME=TYPE, with text, integer, number, boolean or json (default: detected)")
+          "Comma-separated NAME=TYPE, with text, integer, number, boolean, json or date (default: detected)")
       ->delimiter(',')
       ->allow_extra_args(false);
 }

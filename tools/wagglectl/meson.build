@@ -8,6 +8,11 @@ import_readers_lib = static_library('wagglectl_import_readers',
     'import/column_types.cpp', 'import/csv_dialect.cpp', 'import/csv_reader.cpp', 'import/csv_rows.cpp',
     'import/field_roles.cpp', 'import/field_survey.cpp', 'import/json_splitter.cpp', 'import/jsonl_reader.cpp',
     'import/lenient_json.cpp', 'import/text_values.cpp']),
+  custom_target(kwargs: core_unit, output: 'import_paths.unity.cpp', input: [
+    'import/path_reader.cpp', 'import/path_roles.cpp', 'import/path_survey.cpp', 'import/vector_routes.cpp']),
+  custom_target(kwargs: core_unit, output: 'import_notations.unity.cpp', input: [
+    'import/column_notations.cpp', 'import/date_notations.cpp', 'import/json_columns.cpp', 'import/json_scanner.cpp',
+    'import/sparse_matrix.cpp', 'import/vector_notations.cpp', 'import/word_vector_reader.cpp']),
   include_directories: root_inc, dependencies: base_dep)
 import_readers_dep = declare_dependency(link_with: import_readers_lib, include_directories: root_inc,
   dependencies: base_dep)

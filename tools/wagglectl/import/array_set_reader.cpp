@@ -7,7 +7,9 @@
 #include "base/text_out.hpp"
 #include "tools/wagglectl/import/field_roles.hpp"
 #include "tools/wagglectl/import/payload_builder.hpp"
+#include "tools/wagglectl/import/sparse_matrix.hpp"
 #include "tools/wagglectl/import/text_values.hpp"
+#include "tools/wagglectl/import/vector_routes.hpp"
 
 namespace waggle::ctl {
 namespace {
@@ -26,7 +28,37 @@ std::string array_set_reader::all_arrays() const {
   return all.empty() ? "it has no arrays" : "its arrays are " + all;
 }
 
+result<void> array_set_reader::choose_sparse_matrix() {
+  auto found = sparse_matrix::take_from(set_.arrays);
+  if (!found) return found.error();
+  if (!*found) return {};
+  matrix_ = sparse_ = found->get();
+  set_.arrays.push_back(std::move(*found));
+  std::vector<vector_route> routes{{sparse_->info().name, {sparse_->info().name, vector_shape::sparse}}};
+  if (settle_routes(routes, options_, layout_)) return {};
+  return failure(ec::validation_error,
+                 "The collection has no vector for a sparse matrix; import into a new collection with --create");
+}
+
+void array_set_reader::choose_copied_text() {
+  std::vector<stored_array*> texts;
+  for (auto* array : payload_) {
+    const std::string_view name = array->info().name;
+    if (name == "content") return;
+    if (array->info().kind == array_info::element::text &&
+        names_a_text(name.substr(0, name.size() - (name.ends_with('s') ? 1 : 0))))
+      texts.push_back(array);
+  }
+  if (texts.size() > 1)
+    layout_.notes.emplace_back("several arrays may hold the text; choose one for keyword search with --text-field");
+  if (texts.size() != 1) return;
+  copied_text_ = texts.front();
+  layout_.text = in_quotes(copied_text_->info().name) + " (copied to 'content')";
+}
+
 result<void> array_set_reader::choose_matrix() {
+  if (options_.vector_field.empty())
+    if (auto chosen = choose_sparse_matrix(); !chosen || sparse_ != nullptr) return chosen;
   const auto those = [this](auto wanted) {
     std::vector<stored_array*> found;
     for (const auto& array : set_.arrays)
@@ -98,7 +130,7 @@ result<void> array_set_reader::open() {
   if (!texts) return texts.error();
   ids_ = *ids;
   texts_ = *texts;
-  layout_.vector = described(matrix_->info());
+  if (sparse_ == nullptr) layout_.vector = described(matrix_->info());
   if (ids_ != nullptr) layout_.id = in_quotes(ids_->info().name);
   if (texts_ != nullptr) layout_.text = in_quotes(texts_->info().name);
   std::string left_out;
@@ -114,6 +146,7 @@ result<void> array_set_reader::open() {
     }
   }
   if (!left_out.empty()) layout_.notes.push_back("these arrays are left out: " + left_out);
+  if (texts_ == nullptr) choose_copied_text();
   describe_benchmark();
   return {};
 }
@@ -123,17 +156,31 @@ result<void> array_set_reader::resume_at(std::uint64_t /*offset*/, std::uint64_t
   return {};
 }
 
+read_event array_set_reader::read_vector(std::uint64_t row, import_record& out) {
+  sparse_entries entries;
+  if (auto read = sparse_ != nullptr ? sparse_->read_entries(row, entries) : matrix_->read_row(row, out.vector); !read)
+    return fail(read.error().message);
+  if (sparse_ == nullptr) return read_event::record;
+  if (auto valid = settle_sparse_entries(entries); !valid) return reject("its vector " + valid.error().message);
+  append_json_string(out.more = ",\"named_vectors\":{", layout_.named_vectors.front().name);
+  append_sparse_entries(out.more += ':', entries);
+  out.more += '}';
+  out.has_named_vectors = true;
+  return read_event::record;
+}
+
 read_event array_set_reader::read(import_record& out) {
   if (consumed_ >= matrix_->info().shape[0]) return read_event::end;
   const std::uint64_t row = consumed_;
   position_ = ++consumed_;
-  if (auto vector = matrix_->read_row(row, out.vector); !vector) return fail(vector.error().message);
+  if (const auto event = read_vector(row, out); event != read_event::record) return event;
   if (ids_ != nullptr) {
     auto id = ids_->read_item(row);
     if (!id) return fail(id.error().message);
     out.id = std::move(*id);
     if (out.id.empty()) return reject("its id is empty");
-    out.integer_id = options_.integer_ids && ids_->info().kind == array_info::element::integer && out.id[0] != '-';
+    out.integer_id = (options_.integer_ids || sparse_ != nullptr) &&
+                     ids_->info().kind == array_info::element::integer && out.id[0] != '-';
   }
   if (texts_ != nullptr) {
     auto text = texts_->read_item(row);
@@ -142,16 +189,19 @@ read_event array_set_reader::read(import_record& out) {
     out.has_text = true;
   }
   payload_builder payload(options_, out.text);
+  std::string copy;
   for (auto* array : payload_) {
     const auto item = array->read_item(row);
     if (!item) return fail(item.error().message);
     if (!is_utf8(*item)) return reject("its " + in_quotes(array->info().name) + " is not UTF-8");
+    if (array == copied_text_) copy = *item;
     std::string json;
     if (array->info().kind == array_info::element::text) append_json_string(json, *item);
     payload.add(array->info().name, json.empty() ? *item : json);
   }
   for (const auto& renaming : payload.renamings()) warn(renaming);
   out.payload = payload.finish();
+  if (!copy_to_content(copy, out)) warn(std::string(no_room_for_content));
   return read_event::record;
 }
 

@@ -11,6 +11,8 @@
 
 namespace waggle::ctl {
 
+class sparse_matrix;
+
 struct array_set {
   std::vector<std::unique_ptr<stored_array>> arrays;
   std::string distance;  ///< the attribute of that name, which ann-benchmarks' files have
@@ -27,6 +29,9 @@ class array_set_reader final : public record_reader {
 
  private:
   result<void> choose_matrix();
+  result<void> choose_sparse_matrix();
+  void choose_copied_text();
+  read_event read_vector(std::uint64_t row, import_record& out);
   /// The array that the user named, or else the one called `word` or its plural; null if there is none.
   result<stored_array*> choose_items(const std::string& word, const std::string& name, bool given) const;
   bool has_item_per_row(const array_info& info) const;
@@ -36,9 +41,11 @@ class array_set_reader final : public record_reader {
 
   array_set set_;
   stored_array* matrix_ = nullptr;
+  sparse_matrix* sparse_ = nullptr;  ///< the matrix, if it is sparse
   stored_array* ids_ = nullptr;
   stored_array* texts_ = nullptr;
   std::vector<stored_array*> payload_;
+  stored_array* copied_text_ = nullptr;  ///< the one of those that is also `content`
 };
 
 }  // namespace waggle::ctl

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "tools/wagglectl/import/date_notations.hpp"
 #include "tools/wagglectl/import/text_values.hpp"
 
 namespace waggle::ctl {
@@ -110,18 +111,35 @@ std::string_view column_type_name(column_type type) {
     case column_type::number: return "number";
     case column_type::boolean: return "boolean";
     case column_type::json: return "json";
+    case column_type::date: return "date";
     case column_type::text: break;
   }
   return "text";
 }
 
+std::string without_currency(std::string_view cell, std::string_view sign) {
+  const auto at = sign.empty() ? cell.npos : cell.find(sign);
+  if (at == cell.npos) return std::string(cell);
+  auto before = trimmed(cell.substr(0, at)), behind = trimmed(cell.substr(at + sign.size()));
+  for (const std::string_view space : {"\u00a0", "\u202f"}) {
+    if (before.ends_with(space)) before.remove_suffix(space.size());
+    if (behind.starts_with(space)) behind.remove_prefix(space.size());
+  }
+  const bool at_an_end = before.empty() || before == "-" || before == "\u2212" || behind.empty();
+  return at_an_end ? std::string(before).append(behind) : std::string(cell);
+}
+
 std::optional<std::string> typed_cell(std::string_view cell, const column_format& format) {
+  if (format.type == column_type::date) {
+    const auto date = to_iso_date(cell, format.order, format.short_years);
+    return date ? std::optional('"' + *date + '"') : std::nullopt;
+  }
   if (format.type == column_type::boolean) {
     const auto value = parse_boolean(cell, format.given || cell == "t" || cell == "f");
     if (!value) return std::nullopt;
     return *value ? "true" : "false";
   }
-  auto number = to_json_number(cell, format.decimal_mark);
+  auto number = to_json_number(without_currency(cell, format.currency), format.decimal_mark);
   if (!number || format.type == column_type::number) return number;
   if (const auto whole = as_whole_number(*number)) return std::string(*whole);
   if (format.given) return std::nullopt;

@@ -37,6 +37,9 @@ struct column_format {
   column_type type = column_type::text;
   char decimal_mark = '.';
   bool given = false;  ///< by the user
+  date_order order = date_order::unknown;
+  bool short_years = false;
+  std::string currency;  ///< a sign that may stand before or behind a number
 };
 
 /// `file_mark` is the decimal mark that the file's columns agree on, or 0. Fails if it would take a guess.
@@ -44,7 +47,9 @@ result<column_format> choose_column_format(const std::string& name, const column
                                            const csv_dialect& dialect, const reader_options& options,
                                            std::vector<std::string>& notes);
 std::string_view column_type_name(column_type type);
-/// The JSON of a cell in an integer, number or boolean column; none if it is no such value.
+/// `-$5` and `5 $` without their sign. A cell that has it elsewhere, or not at all, comes back as it is.
+std::string without_currency(std::string_view cell, std::string_view sign);
+/// The JSON of a cell in an integer, number, boolean or date column; none if it is no such value.
 std::optional<std::string> typed_cell(std::string_view cell, const column_format& format);
 
 }  // namespace waggle::ctl

@@ -6,8 +6,10 @@
 
 #include "base/names.hpp"
 #include "base/text_out.hpp"
+#include "tools/wagglectl/import/path_survey.hpp"
 #include "tools/wagglectl/import/payload_builder.hpp"
 #include "tools/wagglectl/import/text_values.hpp"
+#include "tools/wagglectl/import/vector_notations.hpp"
 
 namespace waggle::ctl {
 
@@ -20,7 +22,8 @@ result<void> csv_reader::open() {
   if (!dialect) return dialect.error();
   dialect_ = std::move(*dialect);
   name_columns();
-  if (auto assigned = assign_roles(survey(sample->substr(dialect_.data_offset))); !assigned) return assigned;
+  path_survey paths;
+  if (auto assigned = assign_roles(survey(sample->substr(dialect_.data_offset), paths), paths); !assigned) return assigned;
   std::unique_ptr<byte_source> ahead = std::make_unique<memory_source>(*sample);
   if (!whole && options_.reopen) {
     auto again = options_.reopen();
@@ -47,7 +50,7 @@ void csv_reader::name_columns() {
   }
 }
 
-field_survey csv_reader::survey(std::string_view data) {
+field_survey csv_reader::survey(std::string_view data, path_survey& paths) {
   field_survey fields;
   std::vector<field_profile*> profiles;
   for (const auto& one : columns_) profiles.push_back(&fields.at(one.name));
@@ -60,14 +63,19 @@ field_survey csv_reader::survey(std::string_view data) {
     if (status == csv_rows::status::end) break;
     if (status != csv_rows::status::row || row.blank() || !dialect_.fits_header(row) || dialect_.repeats_header(row)) continue;
     ++records;
-    for (std::size_t i = 0; i < std::min(row.size(), columns_.size()); ++i) profiles[i]->see_cell(row.text(i));
+    for (std::size_t i = 0; i < std::min(row.size(), columns_.size()); ++i) {
+      profiles[i]->see_cell(row.text(i));
+      paths.see_cell(columns_[i].name, row.text(i));
+    }
   }
   return fields;
 }
 
-result<void> csv_reader::assign_roles(const field_survey& fields) {
-  const auto roles = choose_roles(fields, options_, field_kind::column, false, layout_);
-  if (!roles) return roles.error();
+result<void> csv_reader::assign_roles(const field_survey& fields, const path_survey& paths) {
+  auto chosen = choose_path_roles(fields, paths, options_, field_kind::column, false, layout_);
+  if (!chosen) return chosen.error();
+  paths_ = path_reader(std::move(*chosen));
+  const field_roles* roles = &paths_.roles().fields;
   for (const auto& [name, type] : options_.column_types)
     if (fields.find(name) == nullptr)
       return failure(ec::validation_error, "The header has no column " + in_quotes(name) +
@@ -77,7 +85,10 @@ result<void> csv_reader::assign_roles(const field_survey& fields) {
   components_.resize(component_index.size());
   for (std::size_t i = 0; i < columns_.size(); ++i) {
     auto& [name, role, format] = columns_[i];
-    if (const auto index = component_index.find(name); index != component_index.end()) {
+    if (paths_.reads(name)) path_columns_.push_back(i);
+    if (paths_.takes(name)) {
+      role = column_role::ignored;
+    } else if (const auto index = component_index.find(name); index != component_index.end()) {
       role = column_role::component;
       components_[index->second] = i;
     } else if (name == roles->id) {
@@ -99,6 +110,7 @@ result<void> csv_reader::assign_roles(const field_survey& fields) {
 std::vector<column_evidence> csv_reader::gather_evidence(byte_source& source, std::uint64_t start) {
   constexpr std::uint64_t component_rows = 20;  // They show only the decimal mark.
   std::vector<column_evidence> evidence(columns_.size());
+  notations_.resize(columns_.size());
   buffered_input in(source, 16384);
   std::uint64_t lines = dialect_.data_lines;
   csv_rows row(in, dialect_.syntax, lines);
@@ -115,7 +127,7 @@ std::vector<column_evidence> csv_reader::gather_evidence(byte_source& source, st
     numbers_rows_ = numbers_rows_ && row.text(0) == std::to_string(first_number + records);
     ++records;
     const std::size_t width = std::min(row.size(), columns_.size());
-    bool is_record = false;
+    bool is_record = !path_columns_.empty() && (paths_.roles().nested_text || paths_.roles().vectors.replace_plain_vector());
     for (std::size_t i = 0; i < width && !is_record; ++i) {
       const auto role = columns_[i].role;
       is_record = !row.text(i).empty() &&
@@ -128,7 +140,9 @@ std::vector<column_evidence> csv_reader::gather_evidence(byte_source& source, st
       const bool payload = columns_[i].role == column_role::payload;
       if (payload || (columns_[i].role == column_role::component && records <= component_rows))
         evidence[i].see(row.text(i), row.quoted(i), row.line(), dialect_);
-      undecided = undecided || (payload && evidence[i].other_line == 0);
+      if (payload && (records <= sample_records_max || notations_[i].values == 0 || notations_[i].undecided()))
+        notations_[i].see(row.text(i), row.line(), dialect_, parser_);
+      undecided = undecided || (payload && (evidence[i].other_line == 0 || notations_[i].undecided()));
     }
   }
   return evidence;
@@ -136,11 +150,14 @@ std::vector<column_evidence> csv_reader::gather_evidence(byte_source& source, st
 
 result<void> csv_reader::assign_types(const std::vector<column_evidence>& evidence) {
   std::set<char> marks;
+  std::set<date_order> orders;
   bool decimal_commas = false;
   for (std::size_t i = 0; i < columns_.size(); ++i) {
+    if (notations_[i].proven_order() != date_order::unknown) orders.insert(notations_[i].proven_order());
     if (evidence[i].proven_mark() != 0) marks.insert(evidence[i].proven_mark());
     decimal_commas = decimal_commas || (columns_[i].role == column_role::component && evidence[i].has_comma);
   }
+  const file_notations file{marks.size() == 1 ? *marks.begin() : '\0', orders.size() == 1 ? *orders.begin() : date_order::unknown};
   if (numbers_rows_ && evidence[0].values > 0) {
     columns_[0].role = column_role::ignored;
     layout_.notes.emplace_back(
@@ -150,8 +167,8 @@ result<void> csv_reader::assign_types(const std::vector<column_evidence>& eviden
     auto& [name, role, format] = columns_[i];
     if (role == column_role::object) layout_.payload.emplace_back(name, "its members");
     if (role != column_role::payload) continue;
-    const auto chosen = choose_column_format(name, evidence[i], marks.size() == 1 ? *marks.begin() : '\0', dialect_,
-                                             options_, layout_.notes);
+    auto chosen = choose_column_format(name, evidence[i], file.decimal_mark, dialect_, options_, layout_.notes);
+    if (chosen) chosen = choose_notation(name, *chosen, notations_[i], file, dialect_, options_, layout_.notes);
     if (!chosen) return chosen.error();
     format = *chosen;
     decimal_commas = decimal_commas || (format.decimal_mark == ',' && format.type == column_type::number);
@@ -175,7 +192,7 @@ void csv_reader::describe_dialect(bool decimal_commas) {
 
 bool csv_reader::read_vector(std::string_view cell, import_record& out) {
   if (marks_missing_value(cell)) return true;
-  const auto parsed = parse_vector_text(cell, out.vector);
+  const auto parsed = read_vector_text(cell, out.vector);
   if (parsed) return true;
   // JSON has a packed form as well.
   if (const auto json = parser_.parse(cell); json && read_floats(*json, "vector", out.vector)) return true;
@@ -199,7 +216,35 @@ bool csv_reader::read_components(import_record& out) {
   return true;
 }
 
-bool csv_reader::add_object(std::string_view cell, payload_builder& payload) {
+result<json_value> csv_reader::cells_for_paths() {
+  if (path_columns_.empty()) return json_value();
+  std::string text;
+  json_writer cells(text);
+  cells.begin_object();
+  for (const std::size_t i : path_columns_)
+    if (i < rows_->size() && !rows_->text(i).empty()) cells.member(columns_[i].name, rows_->text(i));
+  cells.end_object();
+  return cells_parser_.parse(text);
+}
+
+bool csv_reader::read_nested_roles(const json_value& cells, import_record& out) {
+  const path_roles& roles = paths_.roles();
+  if (const auto id = roles.nested_id ? paths_.find(cells, roles.fields.id) : json_value(); !id.missing()) {
+    reason_ = "its id is neither a string nor an integer";
+    if (!id.is_string() && !id.is_integer()) return false;
+    out.id = id.is_string() ? std::string(id.as_string()) : id.to_text();
+  }
+  if (const auto text = roles.nested_text ? paths_.find(cells, roles.fields.text) : json_value(); !text.missing()) {
+    reason_ = "its text is not a string";
+    if (!text.is_string()) return false;
+    out.text = text.as_string();
+    out.has_text = true;
+  }
+  return true;
+}
+
+bool csv_reader::add_object(std::size_t i, payload_builder& payload) {
+  const auto cell = rows_->text(i);
   if (marks_missing_value(cell)) return true;
   const auto value = parser_.parse(cell);
   if (!value || !value->is_object()) {
@@ -207,7 +252,7 @@ bool csv_reader::add_object(std::string_view cell, payload_builder& payload) {
     return false;
   }
   for (const auto& change : parser_.changes()) warn(change);
-  payload.add_members(*value);
+  paths_.add_members_to_payload(payload, columns_[i].name, *value);
   return true;
 }
 
@@ -264,17 +309,23 @@ read_event csv_reader::read(import_record& out) {
       out.has_text = !cell.empty() || row.quoted(i);
     }
   }
+  const auto cells = cells_for_paths();
+  if (!cells) return reject(cells.error().message);
+  if (!read_nested_roles(*cells, out)) return read_event::reject;
   if (const auto id = lower_ascii(out.id);
-      !layout_.text.empty() && out.text.empty() && (id == "total" || id == "grand total"))
+      !layout_.text.empty() && paths_.roles().copied_text.empty() && out.text.empty() && (id == "total" || id == "grand total"))
     return reject("it is a row of totals");
   if (!read_components(out)) return read_event::reject;
   payload_builder payload(options_, out.text);
   for (std::size_t i = 0; i < width; ++i)
-    if (columns_[i].role == column_role::object && !add_object(row.text(i), payload)) return read_event::reject;
+    if (columns_[i].role == column_role::object && !add_object(i, payload)) return read_event::reject;
   for (std::size_t i = 0; i < width; ++i)
     if (columns_[i].role == column_role::payload && !add_cell(i, payload)) return read_event::reject;
   for (const auto& renaming : payload.renamings()) warn(renaming);
   out.payload = payload.finish();
+  std::vector<std::string> warnings;
+  if (const auto completed = paths_.complete(*cells, out, warnings); !completed) return reject(completed.error().message);
+  for (const auto& warning : warnings) warn(warning);
   return read_event::record;
 }
 

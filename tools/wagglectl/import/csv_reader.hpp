@@ -3,10 +3,12 @@
 // each with one type; empty cells are left out.
 #include <optional>
 
+#include "tools/wagglectl/import/column_notations.hpp"
 #include "tools/wagglectl/import/column_types.hpp"
 #include "tools/wagglectl/import/csv_dialect.hpp"
 #include "tools/wagglectl/import/field_roles.hpp"
 #include "tools/wagglectl/import/lenient_json.hpp"
+#include "tools/wagglectl/import/path_reader.hpp"
 #include "tools/wagglectl/import/record_reader.hpp"
 
 namespace waggle::ctl {
@@ -30,17 +32,20 @@ class csv_reader final : public record_reader {
   };
 
   void name_columns();
-  field_survey survey(std::string_view data);
-  result<void> assign_roles(const field_survey& fields);
+  field_survey survey(std::string_view data, path_survey& paths);
+  result<void> assign_roles(const field_survey& fields, const path_survey& paths);
   std::vector<column_evidence> gather_evidence(byte_source& source, std::uint64_t start);
   result<void> assign_types(const std::vector<column_evidence>& evidence);
   void describe_dialect(bool decimal_commas);
 
   read_event read(import_record& out) override;
+  /// The cells of the columns that paths_ reads, as an object of texts.
+  result<json_value> cells_for_paths();
   // These give false, with reason_ set, when the record is to be rejected.
   bool read_vector(std::string_view cell, import_record& out);
   bool read_components(import_record& out);
-  bool add_object(std::string_view cell, payload_builder& payload);
+  bool add_object(std::size_t i, payload_builder& payload);
+  bool read_nested_roles(const json_value& cells, import_record& out);
   bool add_cell(std::size_t i, payload_builder& payload);
 
   csv_dialect dialect_;
@@ -49,6 +54,10 @@ class csv_reader final : public record_reader {
   std::vector<std::size_t> components_;  ///< columns, in the vector's order
   bool numbers_rows_ = false;            ///< the first column has no name and counts the rows, as pandas and R write it
   lenient_json_parser parser_;
+  std::vector<notation_evidence> notations_;  ///< for each column, until the types are assigned
+  path_reader paths_;
+  std::vector<std::size_t> path_columns_;  ///< those that it reads
+  json_parser cells_parser_;
 };
 
 }  // namespace waggle::ctl

@@ -326,6 +326,20 @@ bool names_a_vector(std::string_view name) {
   return false;
 }
 
+bool ends_like_a_vector(std::string_view name) {
+  const std::string whole = "_" + lower_ascii(name);
+  std::string_view lower = whole;
+  for (const std::string_view suffix : {"_base64", "_b64", "s"})
+    if (lower.ends_with(suffix)) lower.remove_suffix(suffix.size());
+  return lower.ends_with("vector") || lower.ends_with("embedding") || lower.ends_with("_emb") ||
+         lower.ends_with("_vec");
+}
+
+bool names_a_text(std::string_view name) {
+  const std::string lower = lower_ascii(name);
+  return is_other_text_name(lower) || is_one_of(lower, {"text", "chunk_text", "pagecontent"});
+}
+
 bool names_a_role(std::string_view name, const reader_options& options) {
   if (name.empty()) return false;
   if (options.is_role_name) return options.is_role_name(name);

@@ -28,6 +28,10 @@ result<field_roles> choose_roles(const field_survey& survey, const reader_option
 
 /// Whether the name says that a field holds a vector: `emb`, `Embeddings`, `title_vector`.
 bool names_a_vector(std::string_view name);
+/// Whether it says so of the field itself: `title_vector`, but not `embedding_model`.
+bool ends_like_a_vector(std::string_view name);
+/// Whether the name is one that databases and frameworks give the text of a record.
+bool names_a_text(std::string_view name);
 /// Whether a field of this name can have a role, so that a row with it may be a header.
 bool names_a_role(std::string_view name, const reader_options& options);
 

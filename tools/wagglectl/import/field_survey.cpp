@@ -1,15 +1,24 @@
 #include "tools/wagglectl/import/field_survey.hpp"
 
+#include <algorithm>
 #include <cmath>
 #include <utility>
 
 #include "base/json.hpp"
+#include "tools/wagglectl/import/field_roles.hpp"
 #include "tools/wagglectl/import/text_values.hpp"
+#include "tools/wagglectl/import/vector_notations.hpp"
 
 namespace waggle::ctl {
 namespace {
 bool has_fraction(double number) { return std::isfinite(number) && number != std::trunc(number); }
 }  // namespace
+
+bool is_base64_vector(std::string_view name, std::string_view text, std::vector<float>& out) {
+  constexpr std::size_t telling_dimension = 16;
+  return read_base64_floats(text, out) && (ends_like_a_vector(name) || out.size() >= telling_dimension) &&
+         std::ranges::any_of(out, [](float component) { return component != 0; });
+}
 
 void field_profile::see_vector(std::span<const float> vector) {
   if (vectors++ == 0) dimension = vector.size();
@@ -25,7 +34,7 @@ void field_profile::see_text(std::string_view text) {
   bulky = bulky || bracketed || text.size() > label_bytes_max;
   std::vector<float> vector;
   // Without brackets, two numbers are more often something else, such as one number with a decimal comma.
-  if (parse_vector_text(text, vector) && vector.size() >= (bracketed ? 1 : 3))
+  if ((parse_vector_text(text, vector) && vector.size() >= (bracketed ? 1 : 3)) || is_base64_vector(name, text, vector))
     see_vector(vector);
   else if (text.starts_with('{'))
     ++objects;

@@ -40,6 +40,9 @@ struct field_profile {
   void see_vector(std::span<const float> vector);
 };
 
+/// Whether the text in a field of this name is a vector in base64, and not a hash or a word that reads as one.
+bool is_base64_vector(std::string_view name, std::string_view text, std::vector<float>& out);
+
 class field_survey {
  public:
   /// The profile of this name, which is added if it is new. It stays valid as long as the survey.

@@ -83,7 +83,8 @@ outcome<void> importer::adapt_to_collection() {
   reader_options& reader = options_.reader;
   const auto now = std::chrono::system_clock::now().time_since_epoch();
   reader.now_ms = std::chrono::duration_cast<std::chrono::milliseconds>(now).count();
-  reader.accept_expired = sources_.exported.has_value();
+  reader.accept_expired = reader.own_export = sources_.exported.has_value();
+  if (collection_) reader.collection_vectors = collection_->named_vectors;
   // Without --create, an export joins points that release 0.1.0 may have imported with strings for ids.
   reader.integer_ids = (sources_.exported && options_.create) || (collection_ && collection_->has_named_vectors);
   // Only a collection that was set up with a model can be expected to embed texts as the other vectors were.
@@ -132,7 +133,7 @@ outcome<void> importer::plan_collection(const std::deque<source_event>& first, b
                      std::to_string(first.front().record.position) + ": " + first.front().reason,
                  "--dry-run shows how the source is read");
   }
-  if (!exported && creates && record != first.end() && record->record.has_named_vectors)
+  if (!exported && creates && record != first.end() && record->record.has_named_vectors && summary_.layout.named_vectors.empty())
     return usage("The named vectors of '" + options_.collection + "' cannot be inferred from the source",
                  "create the collection first, or import the file from its export's directory");
   std::string metric = options_.metric.empty() ? summary_.layout.metric : options_.metric;
@@ -146,13 +147,13 @@ outcome<void> importer::plan_collection(const std::deque<source_event>& first, b
   if (!unreachable_.empty()) summary_.collection = in_quotes(options_.collection) + " was not checked: " + unreachable_;
   if (dry_run) return {};
   auto made = target_collection(http_client(where_, client_), options_.collection)
-                  .create({dimension, metric, options_.embedding_provider, options_.language}, exported, warnings_);
+                  .create({dimension, metric, options_.embedding_provider, options_.language, summary_.layout.named_vectors}, exported, warnings_);
   if (!made && !options_.embedding_provider.empty() && summary_.dimension != 0)
     return command_failure(made.error().code, made.error().message + "; the source has vectors of dimension " + std::to_string(dimension) + " in " + summary_.layout.vector,
                            "omit --embedding-provider, or add --no-vector to embed the texts instead");
   if (!made) return made.error();
   collection_ = std::move(*made);
-  if (collection_->hashes_words && summary_.dimension == 0 && !exported && options_.embedding_provider.empty())
+  if (collection_->hashes_words && summary_.dimension == 0 && summary_.layout.named_vectors.empty() && !exported && options_.embedding_provider.empty())
     summary_.layout.notes.emplace_back("these texts will be found by their words; to search by meaning, import into a new collection with --embedding-provider");
   return {};
 }

@@ -13,12 +13,16 @@ namespace waggle::ctl {
 struct json_framing {
   enum class kind : std::uint8_t { lines, array, sequence };
   kind what = kind::lines;
-  std::size_t start = 0;  ///< offset of the first record, behind the array's bracket
-  std::string wrapper;    ///< the member of an outer object that holds the array; "" = the array is outermost
+  std::size_t start = 0;   ///< offset of the first record, behind the array's bracket
+  std::string wrapper;     ///< the member of an outer object that holds the array; "" = the array is outermost
+  std::uint8_t depth = 0;  ///< how many objects are around the array; the wrapper is a path through them
+  bool keyed = false;      ///< an object stands for the array, and the records are its members
 };
 
 /// `whole` says that nothing follows the sample.
 json_framing detect_framing(std::string_view sample, bool whole, const reader_options& options);
+/// Also finds the records deeper in a database's response, such as in `result.points` or `hits.hits`.
+json_framing detect_point_framing(std::string_view sample, bool whole, const reader_options& options);
 bool looks_like_json(std::string_view text);
 
 enum class split_status : std::uint8_t { record, blank, too_long, end };

@@ -4,8 +4,10 @@
 #include <cmath>
 
 #include "base/text_out.hpp"
+#include "tools/wagglectl/import/path_survey.hpp"
 #include "tools/wagglectl/import/payload_builder.hpp"
 #include "tools/wagglectl/import/text_values.hpp"
+#include "tools/wagglectl/import/vector_notations.hpp"
 
 namespace waggle::ctl {
 namespace {
@@ -23,35 +25,41 @@ result<void> jsonl_reader::open() {
   bool whole = false;
   const auto sample = peek_sample(whole);
   if (!sample) return sample.error();
-  framing_ = detect_framing(*sample, whole, options_);
-  const auto fields = survey(sample->substr(framing_.start), whole);
+  framing_ = detect_point_framing(*sample, whole, options_);
+  path_survey paths;
+  const auto fields = survey(sample->substr(framing_.start), whole, paths);
   const bool one_object = framing_.what != json_framing::kind::array && std::ranges::all_of(fields.fields(), [](const auto& field) { return field.values <= 1; });
   if (whole && one_object && options_.vector_field.empty() && holds_whole_table(fields))
     return failure(ec::validation_error, "The source is one object that seems to hold a whole table, in " + name_list(fields.names()) +
                                              "; write one object for each record, as pandas does with to_json(orient='records'). If it is one record, add --vector-field");
   in_.consume(framing_.start);
-  auto roles = choose_roles(fields, options_, field_kind::member, has_vector_source(), layout_);
+  from_node_ = true;
+  for (const char* name : {"vector", "data", "payload", "metadata", "collection"})
+    from_node_ = from_node_ && fields.find(name) != nullptr;
+  options_.own_export = options_.own_export || from_node_;
+  auto roles = choose_path_roles(fields, paths, options_, field_kind::member, has_vector_source(), layout_);
   if (!roles) return roles.error();
-  roles_ = std::move(*roles);
+  roles_ = roles->fields;
+  paths_ = path_reader(std::move(*roles));
+  // As later imports do, which find a collection with named vectors.
+  options_.integer_ids = options_.integer_ids || !layout_.named_vectors.empty();
   for (const auto& name : roles_.components) component_index_.emplace(name, component_index_.size());
   layout_.counts_lines = framing_.what == json_framing::kind::lines;
-  if (framing_.what == json_framing::kind::array) layout_.dialect = "one array";
+  if (framing_.what == json_framing::kind::array) layout_.dialect = framing_.keyed ? "one object" : "one array";
   if (framing_.what == json_framing::kind::sequence) layout_.dialect = "objects of several lines";
   if (!framing_.wrapper.empty())
     layout_.notes.push_back("the records are in " + in_quotes(framing_.wrapper) +
                             "; the rest of the outer object is left out");
   if (bare_vectors_) layout_.vector = "each record";
-  from_node_ = roles_.vector == "vector";
-  for (const char* name : {"data", "payload", "metadata", "collection"})
-    from_node_ = from_node_ && fields.find(name) != nullptr;
+  from_node_ = from_node_ && roles_.vector == "vector";
   if (from_node_)
     layout_.notes.emplace_back(
         "these are points as a node lists them; 'data', 'collection' and 'version' are left out");
-  describe_payload(fields);
+  describe_payload(fields, paths);
   return {};
 }
 
-field_survey jsonl_reader::survey(std::string_view sample, bool whole) {
+field_survey jsonl_reader::survey(std::string_view sample, bool whole, path_survey& paths) {
   if (!whole && framing_.what == json_framing::kind::lines) sample = sample.substr(0, sample.rfind('\n') + 1);
   memory_source source(sample);
   buffered_input in(source, 4096);
@@ -65,19 +73,22 @@ field_survey jsonl_reader::survey(std::string_view sample, bool whole) {
     ++records;
     bare_vectors_ = bare_vectors_ || record->is_array();
     if (!record->is_object()) continue;
-    for (const auto member : record->as_object())
+    for (const auto member : record->as_object()) {
       if (fields.fields().size() < csv_columns_max) fields.at(member.key).see(json_value(member.value));
+      paths.see_member(member.key, json_value(member.value));
+    }
   }
   bare_vectors_ = bare_vectors_ && fields.fields().empty();
   return fields;
 }
 
-void jsonl_reader::describe_payload(const field_survey& fields) {
+void jsonl_reader::describe_payload(const field_survey& fields, const path_survey& paths) {
   const auto is_object = [this](const field_profile& field) {
     return field.objects > 0 && std::count(roles_.objects.begin(), roles_.objects.end(), field.name) > 0;
   };
   const bool any_object = std::any_of(fields.fields().begin(), fields.fields().end(), is_object);
   for (const auto& field : fields.fields()) {
+    if (paths_.empties(paths, field.name)) continue;
     if (is_object(field)) layout_.payload.emplace_back(field.name, "its members");
     if (field.name == roles_.vector || has_role(field.name, field.objects > 0)) continue;
     if (any_object && (field.name == "expires_at" || field.name == "sparse")) continue;
@@ -134,6 +145,7 @@ bool jsonl_reader::read_id(json_value member, import_record& out) {
 
 std::pair<std::string_view, json_value> jsonl_reader::vector_member(json_value object) const {
   if (options_.no_vector || has_vector_source() || !roles_.components.empty()) return {};
+  if (paths_.roles().vectors.replace_plain_vector()) return {};
   const auto chosen = roles_.vector.empty() ? json_value() : object[roles_.vector];
   const bool established =
       roles_.vector.empty() || roles_.vector == "vector" || roles_.vector == "embedding" || roles_.vector == "data";
@@ -157,7 +169,7 @@ std::pair<std::string_view, json_value> jsonl_reader::vector_member(json_value o
 bool jsonl_reader::read_vector(json_value member, import_record& out) {
   if (member.is_string()) {
     if (marks_missing_value(member.as_string())) return true;
-    const auto parsed = parse_vector_text(member.as_string(), out.vector);
+    const auto parsed = read_vector_text(member.as_string(), out.vector);
     if (!parsed) reason_ = "its vector " + parsed.error().message;
     return parsed.has_value();
   }
@@ -173,6 +185,7 @@ bool jsonl_reader::read_vector(json_value member, import_record& out) {
     }
   }
   reason_ = "its vector is not valid: " + floats.error().message;
+  if (member.is_object()) reason_ += "; if it is inside that object, give its path with --vector-field";
   return false;
 }
 
@@ -214,7 +227,7 @@ bool jsonl_reader::has_role(std::string_view name, bool is_object) const {
 }
 
 read_event jsonl_reader::convert(json_value object, import_record& out) {
-  if (!read_id(object[roles_.id], out)) return read_event::reject;
+  if (!read_id(paths_.find(object, roles_.id), out)) return read_event::reject;
   out.has_named_vectors = object["named_vectors"].is_object();
   const auto [vector_name, vector] = vector_member(object);
   if (!vector.missing()) {
@@ -222,12 +235,16 @@ read_event jsonl_reader::convert(json_value object, import_record& out) {
     if (vector.is_array() && !out.has_vectors()) return reject("its vector is empty");
   }
   if (!roles_.components.empty() && !read_components(object, out)) return read_event::reject;
-  if (const auto text = object[roles_.text]; !text.missing()) {
+  if (const auto text = paths_.find(object, roles_.text); !text.missing()) {
     if (!text.is_string()) return reject("its text is not a string");
     out.text = text.as_string();
     out.has_text = true;
   }
-  return read_payload(object, vector_name, out) ? read_event::record : read_event::reject;
+  if (!read_payload(object, vector_name, out)) return read_event::reject;
+  std::vector<std::string> warnings;
+  if (const auto completed = paths_.complete(object, out, warnings); !completed) return reject(completed.error().message);
+  for (const auto& warning : warnings) warn(warning);
+  return read_event::record;
 }
 
 bool jsonl_reader::read_payload(json_value object, std::string_view vector_name, import_record& out) {
@@ -239,7 +256,7 @@ bool jsonl_reader::read_payload(json_value object, std::string_view vector_name,
     if (member.is_string())
       if (const auto nested = nested_parser_.parse(member.as_string())) member = *nested;
     if (member.is_object()) {
-      payload.add_members(member);
+      paths_.add_members_to_payload(payload, name, member);
       explicit_payload = true;
     } else if (explicit_payload) {
       payload.add(name, object[name].to_text());
@@ -255,11 +272,11 @@ bool jsonl_reader::read_payload(json_value object, std::string_view vector_name,
         member.key == "named_vectors"
             ? out.has_named_vectors
             : explicit_payload && (member.key == "expires_at" || (member.key == "sparse" && value.is_object()));
-    if (explicit_payload && value.missing()) continue;
+    if ((explicit_payload && value.missing()) || paths_.takes(member.key)) continue;
     if (for_node) out.more.append(",\"").append(member.key).append("\":").append(value.to_text());
     if (for_node || (member.key == vector_name && !vector_name.empty()) || has_role(member.key, value.is_object()))
       continue;
-    if (options_.payload_wanted(member.key)) payload.add(member.key, value.to_text());
+    if (options_.payload_wanted(member.key)) paths_.add_to_payload(payload, member.key, value);
   }
   for (const auto& renaming : payload.renamings()) warn(renaming);
   out.payload = payload.finish();

@@ -7,6 +7,7 @@
 #include "tools/wagglectl/import/field_roles.hpp"
 #include "tools/wagglectl/import/json_splitter.hpp"
 #include "tools/wagglectl/import/lenient_json.hpp"
+#include "tools/wagglectl/import/path_reader.hpp"
 #include "tools/wagglectl/import/record_reader.hpp"
 
 namespace waggle::ctl {
@@ -17,8 +18,8 @@ class jsonl_reader final : public record_reader {
   result<void> open() override;
 
  private:
-  field_survey survey(std::string_view sample, bool whole);
-  void describe_payload(const field_survey& fields);
+  field_survey survey(std::string_view sample, bool whole, path_survey& paths);
+  void describe_payload(const field_survey& fields, const path_survey& paths);
   read_event read(import_record& out) override;
   read_event convert(json_value object, import_record& out);
   // These give false, with reason_ set, when the record is to be rejected.
@@ -36,6 +37,7 @@ class jsonl_reader final : public record_reader {
   lenient_json_parser nested_parser_;  ///< for a payload that is written as a string
   json_framing framing_;
   field_roles roles_;
+  path_reader paths_;
   std::unordered_map<std::string_view, std::size_t> component_index_;  ///< the names are those in roles_
   bool from_node_ = false;     ///< records are points as the REST API lists them
   bool bare_vectors_ = false;  ///< records are arrays of numbers, not objects

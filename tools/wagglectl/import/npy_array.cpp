@@ -164,7 +164,7 @@ void npy_array::parse_type(std::string_view descr) {
 }
 
 failure npy_array::cut_off() const {
-  return {ec::parse_error, "the file ends here, but its header promises " + std::to_string(info_.shape[0]) + " rows"};
+  return {ec::parse_error, "the file ends here, but its header promises " + std::to_string(rows()) + " rows"};
 }
 
 result<void> npy_array::fetch_contiguous(std::uint64_t row) {
@@ -174,7 +174,7 @@ result<void> npy_array::fetch_contiguous(std::uint64_t row) {
   if (!got) return got.error();
   if (*got < bytes_.size()) return cut_off();
   // A compressed source checks its checksum only when it is read to the end.
-  if (row + 1 == info_.shape[0])
+  if (row + 1 == rows())
     if (const auto rest = in_.peek(1); !rest) return rest.error();
   return {};
 }

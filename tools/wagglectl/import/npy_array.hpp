@@ -30,6 +30,8 @@ class npy_array : public stored_array {
   result<void> fetch_contiguous(std::uint64_t row);
   result<void> load_block(std::uint64_t row, std::size_t columns);
   failure cut_off() const;
+  /// An array without dimensions has one item.
+  std::uint64_t rows() const { return info_.shape.empty() ? 1 : info_.shape[0]; }
 
   buffered_input& in_;
   std::uint64_t data_offset_ = 0;

@@ -14,7 +14,7 @@ bool is_table(source_format format) {
 
 bool has_no_fields(source_format format) {
   return format == source_format::fvecs || format == source_format::bvecs || format == source_format::npy ||
-         format == source_format::documents;
+         format == source_format::word2vec || format == source_format::documents;
 }
 
 bool names_fields(const reader_options& options) {
@@ -39,11 +39,13 @@ outcome<std::unique_ptr<opened_source>> opened_source::open(const source_file& f
   source->stream_ = std::move(*stream);
   const std::string name(format_name(source->format()));
   if (options.describes_table() && !is_table(source->format()))
-    return command_failure(exit_code::usage,
-                           "--delimiter, --no-quotes, --decimal, --skip-rows, --columns and --column-type are for "
-                           "delimited text, and the format is " +
-                               name);
-  if (options.no_vector && !is_text_format(source->format()) && source->format() != source_format::parquet)
+    return command_failure(
+        exit_code::usage,
+        "--delimiter, --no-quotes, --decimal, --date-order, --skip-rows, --columns and --column-type are for "
+        "delimited text, and the format is " +
+            name);
+  if (options.no_vector && (source->format() == source_format::word2vec ||
+                            (!is_text_format(source->format()) && source->format() != source_format::parquet)))
     return command_failure(exit_code::usage, "--no-vector does not apply to the format " + name);
   options.document_path = file.name;
   if (source->stream_->is_regular_file())
@@ -66,10 +68,34 @@ outcome<std::unique_ptr<opened_source>> opened_source::open(const source_file& f
   return source;
 }
 
+result<void> opened_source::open_json_columns(reader_options& options) {
+  bool whole = false;
+  const auto sample = sample_of(stream_->input(), whole);
+  if (!sample) return sample.error();
+  if (!looks_like_json_columns(*sample, whole, options)) return {};
+  if (!options.reopen) {
+    auto copy = temporary_file::copy_of(*stream_);
+    if (!copy) return copy.error();
+    copy_ = std::move(*copy);
+    options.reopen = [path = copy_->path()]() -> result<std::unique_ptr<byte_source>> {
+      auto again = file_source::open(path);
+      if (!again) return again.error();
+      return std::unique_ptr<byte_source>(std::move(*again));
+    };
+  }
+  if (auto opened = columns_.emplace().open(options); !opened) return opened;
+  copy_.reset();
+  rows_ = columns_->rows();
+  converted_.emplace(*columns_);
+  return {};
+}
+
 result<void> opened_source::choose_reader(const std::string& path, reader_options options) {
   const source_format kind = format();
+  if (kind == source_format::jsonl)
+    if (auto opened = open_json_columns(options); !opened) return opened;
   if (kind != source_format::npz && kind != source_format::hdf5 && kind != source_format::parquet) {
-    reader_ = make_reader(kind, stream_->input(), std::move(options));
+    reader_ = make_reader(kind, converted_ ? *converted_ : stream_->input(), std::move(options));
     return {};
   }
   if (!stream_->is_regular_file() || !stream_->compression().empty()) {
@@ -92,12 +118,16 @@ result<void> opened_source::choose_reader(const std::string& path, reader_option
   auto child = read_parquet_rows(seekable);
   if (!child) return child.error();
   child_ = std::move(*child);
-  reader_ = make_reader(source_format::jsonl, child_output_.emplace(*child_), std::move(options));
+  reader_ = make_reader(source_format::jsonl, converted_.emplace(*child_), std::move(options));
   return {};
 }
 
 source_layout opened_source::layout() const {
   source_layout out = reader_->layout();
+  if (columns_) {
+    out.dialect = "a list for each column";
+    out.notes.insert(out.notes.begin(), columns_->notes().begin(), columns_->notes().end());
+  }
   for (const std::string& part : {encoding(), std::string(stream_->compression())})
     if (!part.empty()) out.dialect += (out.dialect.empty() ? "" : ", ") + part;
   if (vectors_) out.vector = "the rows of " + vectors_path_;

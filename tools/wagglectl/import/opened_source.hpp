@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "tools/wagglectl/import/json_columns.hpp"
 #include "tools/wagglectl/import/parquet_rows.hpp"
 #include "tools/wagglectl/import/record_reader.hpp"
 #include "tools/wagglectl/import/source_list.hpp"
@@ -33,13 +34,16 @@ class opened_source {
 
  private:
   result<void> choose_reader(const std::string& path, reader_options options);
+  /// Reads JSON that has a list for each column; does nothing for other JSON.
+  result<void> open_json_columns(reader_options& options);
 
   std::uint64_t bytes_ = 0;
-  std::optional<std::uint64_t> rows_;  ///< of a Parquet file
+  std::optional<std::uint64_t> rows_;  ///< of a Parquet file, or of JSON columns
   std::unique_ptr<source_stream> stream_;
   std::unique_ptr<temporary_file> copy_;
   std::unique_ptr<parquet_rows> child_;
-  std::optional<buffered_input> child_output_;
+  std::optional<json_columns> columns_;
+  std::optional<buffered_input> converted_;  ///< the JSON Lines of one of those two
   std::unique_ptr<opened_source> vectors_;
   std::string vectors_path_;
   bool ignores_field_options_ = false;

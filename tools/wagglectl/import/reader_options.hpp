@@ -14,7 +14,21 @@
 
 namespace waggle::ctl {
 
-enum class column_type : std::uint8_t { text, integer, number, boolean, json };
+enum class column_type : std::uint8_t { text, integer, number, boolean, json, date };
+enum class date_order : std::uint8_t { unknown, dmy, mdy, ymd };
+enum class vector_shape : std::uint8_t { dense, sparse, multi };
+
+/// As the node calls a named vector's `type`.
+inline std::string_view vector_shape_name(vector_shape shape) {
+  if (shape == vector_shape::dense) return "dense";
+  return shape == vector_shape::sparse ? "sparse" : "multi";
+}
+
+struct named_vector_layout {
+  std::string name;
+  vector_shape shape = vector_shape::dense;
+  std::size_t dimension = 0;  ///< 0 for a sparse one
+};
 
 struct reader_options {
   std::string id_field = "id";
@@ -36,10 +50,14 @@ struct reader_options {
   bool follows_vectors = false;         ///< an earlier file of the import had vectors
   std::int64_t now_ms = 0;              ///< a record that has expired by then is rejected
   bool accept_expired = false;          ///< it only gets a warning
+  bool own_export = false;              ///< the records are points of a Waggle node, to which nothing is added
+  /// The named vectors of the collection; none if it is yet to be created.
+  std::optional<std::vector<named_vector_layout>> collection_vectors;
 
   // Delimited text. What is not set is detected.
   char delimiter = 0;
   char decimal_mark = 0;
+  date_order order_of_dates = date_order::unknown;
   bool postgres_text = false;
   bool no_quotes = false;  ///< a quote is always a character
   std::optional<std::uint64_t> skip_rows;
@@ -56,7 +74,8 @@ struct reader_options {
            std::find(payload_fields.begin(), payload_fields.end(), name) != payload_fields.end();
   }
   bool describes_table() const {
-    return delimiter != 0 || no_quotes || decimal_mark != 0 || skip_rows || !columns.empty() || !column_types.empty();
+    return delimiter != 0 || no_quotes || decimal_mark != 0 || skip_rows || !columns.empty() || !column_types.empty() ||
+           order_of_dates != date_order::unknown;
   }
 };
 

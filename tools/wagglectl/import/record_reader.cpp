@@ -12,6 +12,7 @@
 #include "tools/wagglectl/import/jsonl_reader.hpp"
 #include "tools/wagglectl/import/npy_reader.hpp"
 #include "tools/wagglectl/import/vecs_reader.hpp"
+#include "tools/wagglectl/import/word_vector_reader.hpp"
 
 namespace waggle::ctl {
 
@@ -30,6 +31,16 @@ void record_reader::warn(const std::string& what) {
   if (warnings_.size() >= kinds_max && !warnings_.contains(what)) return;
   auto& warning = warnings_[what];
   if (warning.count++ == 0) warning.first_position = position_;
+}
+
+bool copy_to_content(std::string_view text, import_record& record) {
+  if (text.empty()) return true;
+  std::string member = ",\"content\":";
+  append_json_string(member, text);
+  if (record.payload.size() + member.size() > limits::payload_kib_max_default * 1024) return false;
+  record.text = text;
+  record.has_text = true;
+  return true;
 }
 
 result<std::string_view> sample_of(buffered_input& in, bool& whole) {
@@ -134,6 +145,7 @@ std::unique_ptr<record_reader> make_reader(source_format format, buffered_input&
     case source_format::fvecs: return std::make_unique<vecs_reader>(in, std::move(options), vecs_reader::element::f32);
     case source_format::bvecs: return std::make_unique<vecs_reader>(in, std::move(options), vecs_reader::element::u8);
     case source_format::npy: return std::make_unique<npy_reader>(in, std::move(options));
+    case source_format::word2vec: return std::make_unique<word_vector_reader>(in, std::move(options));
     case source_format::documents: return std::make_unique<document_reader>(in, std::move(options));
     case source_format::npz:
     case source_format::hdf5:

@@ -42,6 +42,11 @@ struct import_record {
   bool has_vectors() const { return !vector.empty() || has_named_vectors; }
 };
 
+/// Gives a record the text that a member of its payload has. False if the payload has no room for it twice.
+bool copy_to_content(std::string_view text, import_record& record);
+inline constexpr std::string_view no_room_for_content =
+    "the payload has no room for a copy of the text, so keyword search does not find it; --text-field moves the text instead";
+
 /// What a reader understood of its source, in words for the user.
 struct source_layout {
   std::string dialect;  ///< such as "separator ';', decimal commas"
@@ -52,6 +57,7 @@ struct source_layout {
   std::vector<std::string> notes;                            ///< what is left out or could be meant otherwise
   std::string metric;                                        ///< as --metric takes it, if the source names one
   bool counts_lines = false;                                 ///< a position is a line, not a record's number
+  std::vector<named_vector_layout> named_vectors;            ///< that a new collection needs
 };
 
 /// How often something that the user must be told happened to a record.

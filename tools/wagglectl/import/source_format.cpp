@@ -6,6 +6,7 @@
 #include "tools/wagglectl/import/csv_dialect.hpp"
 #include "tools/wagglectl/import/json_splitter.hpp"
 #include "tools/wagglectl/import/text_values.hpp"
+#include "tools/wagglectl/import/word_vector_reader.hpp"
 
 namespace waggle::ctl {
 namespace {
@@ -29,6 +30,8 @@ constexpr format_row formats[] = {
     {source_format::npz, "npz", {".npz"}, "PK\x03\x04"},
     {source_format::hdf5, "hdf5", {".hdf5", ".h5", ".hdf"}, "\x89HDF\r\n\x1a\n"},
     {source_format::parquet, "parquet", {".parquet", ".pq"}, "PAR1"},
+    {source_format::word2vec, "word2vec", {}, {}},
+    {source_format::word2vec, "glove", {}, {}},
     {source_format::documents, "documents", {".txt", ".text", ".md", ".markdown", ".mdx", ".rst", ".adoc"}, {}},
 };
 
@@ -92,7 +95,7 @@ std::optional<source_format> format_by_ending(std::string_view path) {
 
 bool is_text_format(source_format format) {
   return format == source_format::jsonl || format == source_format::csv || format == source_format::tsv ||
-         format == source_format::postgres || format == source_format::documents;
+         format == source_format::postgres || format == source_format::word2vec || format == source_format::documents;
 }
 
 result<std::optional<source_format>> evident_format(std::string_view name, std::string_view path, buffered_input& in) {
@@ -116,7 +119,9 @@ result<source_format> choose_format(std::string_view name, std::string_view path
   if (!head) return head.error();
   const std::string_view text = without_bom(*head);
   if (looks_like_json(text)) return source_format::jsonl;
-  if (looks_like_table(text)) return source_format::csv;
+  const auto vectors = count_vector_lines(text, head->size() < buffered_input::buffer_bytes);
+  if (vectors != vector_lines::all && looks_like_table(text)) return source_format::csv;
+  if (vectors != vector_lines::few) return source_format::word2vec;
   if (format_by_ending(path)) return source_format::documents;
   const auto line = text.substr(0, text.find('\n'));
   if (line.find_first_of(",;\t|") != line.npos && is_utf8(line)) return source_format::csv;

@@ -12,7 +12,20 @@
 namespace waggle::ctl {
 
 /// `jsonl` includes JSON arrays, and `csv` every separator.
-enum class source_format : std::uint8_t { jsonl, csv, tsv, postgres, fvecs, bvecs, npy, npz, hdf5, parquet, documents };
+enum class source_format : std::uint8_t {
+  jsonl,
+  csv,
+  tsv,
+  postgres,
+  fvecs,
+  bvecs,
+  npy,
+  npz,
+  hdf5,
+  parquet,
+  word2vec,
+  documents
+};
 
 /// What --format takes, "auto" first.
 std::vector<std::string> format_names();

@@ -11,6 +11,29 @@
 
 namespace waggle::ctl {
 namespace {
+std::vector<named_vector_layout> named_vectors_of(const json_value& declared) {
+  std::vector<named_vector_layout> all;
+  if (!declared.is_object()) return all;
+  for (const auto member : declared.as_object()) {
+    const json_value space(member.value);
+    auto& one = all.emplace_back(named_vector_layout{std::string(member.key)});
+    for (const auto shape : {vector_shape::sparse, vector_shape::multi})
+      if (text_of(space["type"]) == vector_shape_name(shape)) one.shape = shape;
+    if (one.shape != vector_shape::sparse) one.dimension = number_of(space["dimension"]);
+  }
+  return all;
+}
+
+void declare_named_vectors(json_writer& writer, const new_collection& wanted) {
+  writer.key("named_vectors").begin_object();
+  for (const auto& [name, shape, dimension] : wanted.named_vectors) {
+    writer.key(name).begin_object().member("type", vector_shape_name(shape));
+    if (shape != vector_shape::sparse) writer.member("dimension", dimension).member("metric", wanted.metric);
+    writer.end_object();
+  }
+  writer.end_object();
+}
+
 collection_facts facts_of(const json_value& collection) {
   return {std::string(text_of(collection["created_at"])),
           number_of(collection["dimension"]),
@@ -19,7 +42,8 @@ collection_facts facts_of(const json_value& collection) {
           collection["named_vectors"].is_object(),
           text_of(collection["embedding_provider"]) == "bm25",
           std::string(text_of(collection["embedding_provider"])),
-          std::string(text_of(collection["text_analysis"]["language"]))};
+          std::string(text_of(collection["text_analysis"]["language"])),
+          named_vectors_of(collection["named_vectors"])};
 }
 
 /// Joining the chunks of a text does not restore all of its white space.
@@ -44,13 +68,40 @@ bool about_equal(const std::vector<float>& ours, const std::vector<float>& store
   return std::sqrt(squares) <= tolerance * length(ours);
 }
 
+/// Dense ones are compared by their direction, because each has a metric of its own. Of a multivector, the first row
+/// counts.
+bool holds_named_vectors(const json_value& point, const import_record& record) {
+  const auto numbers_in = [](json_value vector) {
+    if (vector.is_array() && vector.size() > 0 && (*vector.as_array().begin()).is_array())
+      vector = json_value(*vector.as_array().begin());
+    std::vector<float> numbers;
+    return read_floats(vector.is_object() ? vector["values"] : vector, "vector", numbers) ? numbers
+                                                                                          : std::vector<float>();
+  };
+  json_parser parser;
+  const auto own = parser.parse("{" + record.more.substr(1) + "}");
+  if (!own || !(*own)["named_vectors"].is_object()) return false;
+  // Qdrant's route has all of them in `vector`.
+  const auto all_stored = point["named_vectors"].is_object() ? point["named_vectors"] : point["vector"];
+  for (const auto member : (*own)["named_vectors"].as_object()) {
+    const json_value ours(member.value), stored = all_stored[member.key];
+    const bool sparse = ours.is_object();
+    if (stored.missing() ||
+        (sparse && (!stored["indices"].is_array() || ours["indices"].to_text() != stored["indices"].to_text())))
+      return false;
+    if (!about_equal(numbers_in(ours), numbers_in(stored), !sparse)) return false;
+  }
+  return true;
+}
+
 bool holds_record(const json_value& point, const import_record& record, bool by_direction) {
   const auto content = point["payload"]["content"];
   if (!record.text.empty() && content.is_string())
     return without_space(content.as_string()) == without_space(record.text);
-  if (record.vector.empty()) return record.has_named_vectors;
+  if (record.vector.empty()) return record.has_named_vectors && holds_named_vectors(point, record);
   std::vector<float> stored;
-  return read_floats(point["vector"], "vector", stored) && about_equal(record.vector, stored, by_direction);
+  const auto vector = point["vector"].is_object() ? point["vector"][""] : point["vector"];
+  return read_floats(vector, "vector", stored) && about_equal(record.vector, stored, by_direction);
 }
 
 bool has_other_fields(const json_value& point, const import_record& record, json_parser& parser) {
@@ -82,6 +133,7 @@ outcome<collection_facts> target_collection::create(const new_collection& wanted
   json_writer writer(body);
   writer.begin_object().member("name", name_).member("metric", wanted.metric);
   if (wanted.dimension != 0 || (exported && exported->has_named_vectors)) writer.member("dimension", wanted.dimension);
+  if (!wanted.named_vectors.empty()) declare_named_vectors(writer, wanted);
   if (!wanted.embedding_provider.empty()) writer.member("embedding_provider", wanted.embedding_provider);
   if (!wanted.language.empty())
     writer.key("text_analysis").begin_object().member("language", wanted.language).end_object();
@@ -131,7 +183,7 @@ id_overlap target_collection::compare_batch(const std::vector<import_record>& re
   json_writer writer(body);
   writer.begin_object().key("ids").begin_array();
   for (const auto& [id, record] : by_id) writer.value(id);
-  const bool vectors = std::ranges::any_of(records, [](const auto& record) { return !record.vector.empty(); });
+  const bool vectors = std::ranges::any_of(records, [](const auto& record) { return record.has_vectors(); });
   writer.end_array().member("with_payload", true).member("with_vector", vectors).end_object();
   id_overlap overlap;
   const auto answer = api_.post("/qdrant/collections/" + encode_segment(name_) + "/points", std::move(body));

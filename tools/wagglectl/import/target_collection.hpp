@@ -21,12 +21,14 @@ struct collection_facts {
   bool has_named_vectors = false;
   bool hashes_words = false;  ///< its embedding provider is the built-in one, which is no model
   std::string embedding_provider, language;
+  std::vector<named_vector_layout> named_vectors;
 };
 
 /// A `dimension` of 0 and empty texts leave the choice to the export or the node.
 struct new_collection {
   std::size_t dimension = 0;
   std::string metric, embedding_provider, language;
+  std::vector<named_vector_layout> named_vectors;  ///< they get the metric too
 };
 
 /// Of some records, those whose ids have points already.

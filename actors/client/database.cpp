@@ -64,6 +64,7 @@ bool is_bulk(const write_command& command) {
   for (const auto& op : command.ops) {
     if (const auto* upsert = std::get_if<upsert_points_op>(&op)) points += upsert->points.size();
     if (const auto* text = std::get_if<replace_text_op>(&op)) points += text->points.size();
+    if (const auto* document = std::get_if<document_op>(&op)) points += document->chunks.size();
   }
   return points >= points_min;
 }
@@ -376,7 +377,7 @@ database::reply<bool> database::flush(call_context& scope, std::string name) {
 
 database::reply<std::vector<std::vector<float>>> database::embed(call_context& scope, std::string provider,
                                                                  std::vector<std::string> texts,
-                                                                 std::size_t dimension) {
+                                                                 std::size_t dimension, embedding_use use) {
   using vectors = std::vector<std::vector<float>>;
   if (auto known = embeddings_.check(provider, dimension); !known) co_return known.error();
   if (!embeddings_.is_remote(provider)) {
@@ -387,7 +388,7 @@ database::reply<std::vector<std::vector<float>>> database::embed(call_context& s
     });
     co_return co_await std::move(work);
   }
-  auto all = co_await embed_remotely(scope, provider, texts, false);
+  auto all = co_await embed_remotely(scope, provider, texts, use, false);
   if (all)
     for (const auto& text : texts) scope.used_models({.embedded_texts = 1, .embedded_bytes = text.size()});
   co_return all;

@@ -68,9 +68,10 @@ class database {
   reply<bool> flush(call_context& scope, std::string name);
   /// One vector per text, of `dimension` floats: computed in the tenant's queue, or asked of an endpoint.
   reply<std::vector<std::vector<float>>> embed(call_context& scope, std::string provider,
-                                               std::vector<std::string> texts, std::size_t dimension);
+                                               std::vector<std::string> texts, std::size_t dimension, embedding_use use);
   /// The same at an endpoint, unmetered. `keep`: a retry of the request finds the vectors, until `forget_embeddings`.
-  reply<embedder::vectors> embed_remotely(call_context& scope, const std::string& provider, std::span<const std::string> texts, bool keep);
+  reply<embedder::vectors> embed_remotely(call_context& scope, const std::string& provider, std::span<const std::string> texts,
+                                          const embedding_use& use, bool keep);
   void forget_embeddings(const call_context& scope) { kept_embeddings_.forget(scope.who().tenant(), scope.request_key()); }
   /// Whether a write with the request's idempotency key has been applied or refused for good.
   reply<bool> has_outcome(call_context& scope);

@@ -15,13 +15,14 @@ class embedding_calls {
  public:
   /// `cache` may be null.
   embedding_calls(database& db, embedder& providers, embedding_cache* cache, call_context& scope,
-                  const std::string& provider, std::span<const std::string> texts)
+                  const std::string& provider, std::span<const std::string> texts, const embedding_use& use)
       : db_(db),
         providers_(providers),
         cache_(cache),
         scope_(scope),
         provider_(provider),
         texts_(texts),
+        use_(use),
         plan_(providers.plan(provider, texts)),
         vectors_(texts.size()) {}
 
@@ -57,7 +58,7 @@ class embedding_calls {
     const auto batch = plan_.batches[next_++];
     const auto first = batch.data() - texts_.data();
     if (auto go_on = scope_.reached(embedded_, texts_.size()); !go_on) co_return go_on;
-    const embedder::caller who{scope_.who().tenant(), scope_.deadline_ms(), scope_.traceparent()};
+    const embedder::caller who{scope_.who().tenant(), scope_.deadline_ms(), scope_.traceparent(), use_};
     const auto digest = cache_ != nullptr ? digest_of(batch) : embedding_cache::digest();
     auto vectors = cache_ != nullptr ? cache_->find(who.tenant, scope_.request_key(), digest) : nullptr;
     if (!vectors) {
@@ -90,6 +91,8 @@ class embedding_calls {
     std::string bytes;
     byte_writer w(bytes);
     w.text(provider_);
+    w.text(use_.prefix);
+    w.fixed(static_cast<std::uint8_t>(use_.members));
     for (const auto& text : batch) w.text(text);
     return sha256(bytes);
   }
@@ -100,6 +103,7 @@ class embedding_calls {
   call_context& scope_;
   const std::string& provider_;
   const std::span<const std::string> texts_;
+  const embedding_use& use_;
   const embedder::call_plan plan_;
   embedder::vectors vectors_;
   std::size_t next_ = 0, in_flight_ = 0, window_ = 1;  ///< in batches
@@ -111,8 +115,9 @@ class embedding_calls {
 }  // namespace
 
 database::reply<embedder::vectors> database::embed_remotely(call_context& scope, const std::string& provider,
-                                                            std::span<const std::string> texts, bool keep) {
-  embedding_calls calls(*this, embeddings_, keep ? &kept_embeddings_ : nullptr, scope, provider, texts);
+                                                            std::span<const std::string> texts,
+                                                            const embedding_use& use, bool keep) {
+  embedding_calls calls(*this, embeddings_, keep ? &kept_embeddings_ : nullptr, scope, provider, texts, use);
   co_return co_await calls.run();
 }
 

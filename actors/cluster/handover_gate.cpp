@@ -12,6 +12,9 @@ namespace {
 constexpr wait_time transfer_time = std::chrono::seconds(3), suspension_time = std::chrono::seconds(5);
 constexpr wait_time job_poll_interval = std::chrono::milliseconds(20);
 
+/// An embedding job stores each step, so the next leader goes on without a loss.
+bool is_worth_waiting_for(const job_handle& job) { return job->slot.type != job_class::embedding; }
+
 std::int64_t gate_now_us() { return system_clock().steady_us(); }
 }  // namespace
 
@@ -36,7 +39,7 @@ boost::asio::awaitable<std::shared_ptr<void>> handover_gate::admit(tenant_id ten
 bool handover_gate::is_busy(group_id group) {
   // Requests first: one that has ended has started its job.
   return !admitted_[group].expired() || std::ranges::any_of(jobs_.all(), [&](const job_handle& job) {
-    return groups_.home_of(job->slot.owner).id == group;
+    return is_worth_waiting_for(job) && groups_.home_of(job->slot.owner).id == group;
   });
 }
 
@@ -120,7 +123,9 @@ boost::asio::awaitable<void> handover_gate::begin_all_within(wait_time limit) {
 
 bool handover_gate::delays_move(const tenant_id& tenant) {
   const std::lock_guard guard(lock_);
-  return std::ranges::any_of(jobs_.all(), [&](const job_handle& job) { return job->slot.owner == tenant; }) &&
+  return std::ranges::any_of(
+             jobs_.all(),
+             [&](const job_handle& job) { return is_worth_waiting_for(job) && job->slot.owner == tenant; }) &&
          defer(groups_.home_of(tenant).id, tenant) < patience_;
 }
 

@@ -9,6 +9,7 @@
 #include "storage/apply/lost_points.hpp"
 #include "storage/apply/parents.hpp"
 #include "storage/apply/records.hpp"
+#include "storage/apply/staged_chunks.hpp"
 #include "storage/kv/lost_vector_marks.hpp"
 #include "storage/kv/value_sharing.hpp"
 #include "storage/payload/payload.hpp"
@@ -96,7 +97,9 @@ result<std::uint64_t> collection_reader::count_ended(shard_id shard) const {
   const auto begin = keys_.range(record_->id, shard, 'X').first;
   const auto end = keys_.expiry(record_->id, shard, time_->unix_ms() + 1, seq_no{});
   auto scanned = kv_->scan(kv_family::points, begin, end, [&](std::string_view, std::string_view) { return ++ended != 0; });
-  return scanned ? result<std::uint64_t>(ended) : scanned.error();
+  if (!scanned) return scanned.error();
+  const auto staged = count_staged(store(), keys_, record_->id, shard);
+  return staged ? result<std::uint64_t>(ended + *staged) : staged;
 }
 
 count_history collection_reader::history() const {

@@ -147,9 +147,11 @@ class collection_reader {
   result<lost_page> lost_points(const std::string& after, std::size_t limit) const;
   /// `incomplete` gets the ids of those that only some shards have.
   result<std::vector<snapshot_record>> snapshots(std::vector<std::string>* incomplete = nullptr) const;
+  /// Its keys as they are stored, with expired points and staged chunks.
+  collection_store store() const { return {*kv_, nullptr, *record_, line_}; }
+  const tenant_keyspace& keys() const { return keys_; }
 
  private:
-  collection_store store() const { return {*kv_, nullptr, *record_, line_}; }
   struct id_window;
   /// visit(id, stored value) for the unexpired points after a cursor, shard by shard. False goes on to the next shard.
   result<void> scan_shards(const std::string& after, kv_store::visitor visit) const;
@@ -158,7 +160,7 @@ class collection_reader {
   std::string key_of(const std::string& id) const;
   result<std::optional<point_record>> unless_ended(const std::string& id, const collection_store::value& bytes) const;
   result<collection_summary> gather_summary() const;
-  /// Points that have ended and are not deleted yet.
+  /// Points that have ended and are not deleted yet, and staged chunks.
   result<std::uint64_t> count_ended(shard_id shard) const;
   std::shared_ptr<const collection_record> record_;
   const kv_store* kv_;

@@ -86,6 +86,7 @@ std::uint64_t added_row_bytes(const std::vector<operation>& ops, std::uint64_t d
   for (const auto& op : ops) {
     if (const auto* upsert = std::get_if<upsert_points_op>(&op)) add_points(upsert->points);
     if (const auto* text = std::get_if<replace_text_op>(&op)) add_points(text->points);
+    if (const auto* document = std::get_if<document_op>(&op)) add_points(document->chunks);
     if (const auto* patch = std::get_if<patch_payloads_op>(&op))
       bytes += patch->ids.size() * (vector_bytes + patch->patch.size());
     if (const auto* copy = std::get_if<copy_points_op>(&op)) bytes += copy->ids.size() * vector_bytes;

@@ -27,6 +27,11 @@ class splitter {
     for (std::size_t i = 0; i < op.points.size(); ++i) item(s);
     at(s).ops.push_back(std::move(op));
   }
+  void operator()(document_op& op) {
+    const auto s = shard_of(op.id, shards_).value;
+    for (std::size_t i = 0; i < op.items(); ++i) item(s);
+    at(s).ops.push_back(std::move(op));
+  }
   void operator()(delete_points_op& op) {
     std::map<std::uint32_t, delete_points_op> parts;
     for (std::size_t i = 0; i < op.ids.size(); ++i) {

@@ -10,7 +10,7 @@
 namespace waggle {
 
 /// `backup` includes restores, and `copy` is a clone, transfer or export.
-enum class job_class : std::uint8_t { backup, copy, erasure, cluster_backup, migration };
+enum class job_class : std::uint8_t { backup, copy, erasure, cluster_backup, migration, embedding };
 
 /// A slot holds one job at a time.
 struct job_slot {

@@ -127,6 +127,9 @@ reply<std::vector<operation>> plan_text_update(context& c, const collection_read
     if (!chunks) return chunks.error();
     if (chunks->empty()) return failure(ec::vector_not_found, "Vector '" + update.id + "' not found");
     json_parser parser;
+    if (const auto first = parser.parse(chunks->front().data.payload); first && (*first)["document_chunks"].present())
+      return failure::validation(
+          "id", "'" + update.id + "' is a document; change it with PUT /collections/{name}/documents/{id}");
     if (const auto given = parser.parse(update.payload.value_or("{}")))
       for (const std::string name : {"parent_id", "chunk_index"})
         if ((*given)[name].present())
@@ -146,7 +149,7 @@ reply<std::vector<operation>> plan_text_update(context& c, const collection_read
   if (auto same = check_embedding_model(c, reader.record()); !same) co_return same.error();
   const auto vector_bytes = contents.size() * config.dimension * sizeof(float);
   if (const auto room = co_await c.scope.reserve_points(vector_bytes); !room) co_return room.error();
-  auto vectors = co_await write.embed(config, contents);
+  auto vectors = co_await write.embed(reader.record(), contents);
   if (!vectors) co_return vectors.error();
   auto& points = std::get<replace_text_op>(ops->front()).points;
   for (std::size_t i = 0; i < points.size(); ++i) {

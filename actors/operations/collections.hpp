@@ -4,6 +4,7 @@
 
 #include "actors/operations/context.hpp"
 #include "actors/operations/query.hpp"
+#include "storage/embedding_roles.hpp"
 #include "storage/log/operation.hpp"
 #include "storage/log/precondition.hpp"
 
@@ -19,6 +20,8 @@ struct collection_notes {
   std::map<std::string, std::string> indexes;  ///< JSON of the schema, by key
   std::string text_analysis;                   ///< JSON of the settings; "": the basic analysis
   std::string embedding_model;                 ///< of its provider when it was created; "": not known
+  embedding_roles roles;                       ///< likewise
+  bool stages_documents = false;
 
   /// "" when there is nothing to keep. VALIDATION_ERROR: it could not be read again.
   result<std::string> text() const;

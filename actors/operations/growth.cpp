@@ -36,6 +36,7 @@ std::vector<std::string> ids_of(const write_command& command) {
   for (const auto& op : command.ops) {
     if (const auto* upsert = std::get_if<upsert_points_op>(&op)) add_ids(upsert->points, ids);
     if (const auto* text = std::get_if<replace_text_op>(&op)) add_ids(text->points, ids);
+    if (const auto* document = std::get_if<document_op>(&op)) add_ids(document->chunks, ids);
     if (const auto* update = std::get_if<update_point_op>(&op); update && update->replacement) ids.push_back(update->id);
     if (const auto* copy = std::get_if<copy_points_op>(&op); copy && !copy->remove)
       ids.insert(ids.end(), copy->ids.begin(), copy->ids.end());

@@ -8,6 +8,7 @@
 
 #include "actors/operations/text_write.hpp"
 #include "actors/operations/write_support.hpp"
+#include "storage/schema/collection_schema.hpp"
 #include "storage/text/bm25_vectors.hpp"
 
 namespace waggle::ops {
@@ -160,8 +161,11 @@ reply<void> infer(context& c, const collection_record& record, std::span<const p
   }
   for (const auto& entry : plan.calls()) {
     const auto& call = entry.second;
-    auto embedding = write == nullptr ? c.db.embed(c.scope, entry.first, call.texts, call.dimension)
-                                      : write->embed(entry.first, call.dimension, call.texts);
+    const bool is_own = entry.first == record.config.embedding_provider;
+    const auto roles = is_own ? record.schema()->roles() : c.db.providers().roles(entry.first);
+    const auto use = roles.of(write == nullptr ? embedding_role::query : embedding_role::document);
+    auto embedding = write == nullptr ? c.db.embed(c.scope, entry.first, call.texts, call.dimension, use)
+                                      : write->embed(entry.first, call.dimension, use, call.texts);
     const auto made = co_await std::move(embedding);
     if (!made) co_return made.error();
     if (auto fits = inference_plan::deliver(call, *made); !fits) co_return fits;

@@ -26,7 +26,8 @@ void read_members(const json_value& object, std::map<std::string, std::string>& 
 }  // namespace
 
 result<std::string> collection_notes::text() const {
-  if (vector.empty() && !vector_deleted && params.empty() && metadata.empty() && indexes.empty() && text_analysis.empty() && embedding_model.empty())
+  if (vector.empty() && !vector_deleted && params.empty() && metadata.empty() && indexes.empty() && text_analysis.empty() && embedding_model.empty() &&
+      roles == embedding_roles() && !stages_documents)
     return std::string();
   std::string out;
   json_writer w(out);
@@ -38,6 +39,12 @@ result<std::string> collection_notes::text() const {
   write_members(w, "indexes", indexes);
   if (!text_analysis.empty()) w.member_raw("text_analysis", text_analysis);
   if (!embedding_model.empty()) w.member("embedding_model", embedding_model);
+  if (roles != embedding_roles()) {
+    w.key("embedding_roles").begin_object().member("query_prefix", roles.query_prefix).member("document_prefix", roles.document_prefix);
+    if (roles.has_members) w.member("members", true);
+    w.end_object();
+  }
+  if (stages_documents) w.member("documents", true);
   w.end_object();
   // They lie deeper here than they came.
   json_parser parser;
@@ -57,6 +64,8 @@ result<collection_notes> notes_of(const collection_record& record) {
   read_members(stored["indexes"], notes.indexes);
   if (const auto analysis = stored["text_analysis"]; analysis.is_object()) notes.text_analysis = analysis.to_text();
   if (const auto model = stored["embedding_model"]; model.is_string()) notes.embedding_model = model.as_string();
+  notes.roles = record.schema()->roles();
+  notes.stages_documents = record.schema()->stages_documents();
   return notes;
 }
 
@@ -69,6 +78,7 @@ result<void> add_creation_notes(const context& c, const collection_config& confi
   if (auto known = all_know_newest_operations(c, peer_wire::text_analysis_since); !known) return notes.text_analysis.empty() ? result<void>() : known;
   if (notes.text_analysis.empty()) notes.text_analysis = "{}";
   notes.embedding_model = c.db.providers().model(config.embedding_provider);
+  notes.roles = roles_of_new_collection(c, config.embedding_provider);
   return {};
 }
 

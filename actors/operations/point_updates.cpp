@@ -83,7 +83,7 @@ std::size_t measure_update(const std::vector<operation>& ops, std::vector<std::s
 reply<embedder::vectors> embed_for_update(write_run& run, const std::vector<std::string>& texts) {
   if (auto same = check_embedding_model(run.c, run.reader->record()); !same) co_return same.error();
   if (auto has = check_has_default_vector(run.config()); !has) co_return has.error();
-  co_return co_await run.embeddings.embed(run.config(), texts);
+  co_return co_await run.embeddings.embed(run.reader->record(), texts);
 }
 
 /// Embeds the texts of a batch's points together, instead of with a call each. Returns a vector for each update, which

@@ -7,12 +7,19 @@
 #include "actors/protocol/write_command.hpp"
 #include "storage/apply/embedding_usage.hpp"
 #include "storage/format_gate.hpp"
+#include "storage/schema/collection_schema.hpp"
 
 namespace waggle::ops {
 
-reply<embedder::vectors> text_write::embed(const std::string& provider, std::size_t dimension,
+reply<embedder::vectors> text_write::embed(const collection_record& record, const std::vector<std::string>& texts) {
+  const auto& config = record.config;
+  return embed(config.embedding_provider, config.dimension, record.schema()->roles().of(embedding_role::document),
+               texts);
+}
+
+reply<embedder::vectors> text_write::embed(const std::string& provider, std::size_t dimension, embedding_use use,
                                            const std::vector<std::string>& texts) {
-  if (!c_.db.providers().is_remote(provider)) co_return co_await c_.db.embed(c_.scope, provider, texts, dimension);
+  if (!c_.db.providers().is_remote(provider)) co_return co_await c_.db.embed(c_.scope, provider, texts, dimension, use);
   if (auto fits = c_.db.providers().check(provider, dimension); !fits) co_return fits.error();
   if (!is_replay_.has_value()) {
     const auto known = co_await c_.db.has_outcome(c_.scope);
@@ -21,7 +28,7 @@ reply<embedder::vectors> text_write::embed(const std::string& provider, std::siz
   }
   if (*is_replay_) co_return embedder::vectors(texts.size(), std::vector<float>(dimension, 1));
   const bool may_be_retried = !c_.scope.request_key().empty();
-  co_return co_await c_.db.embed_remotely(c_.scope, provider, texts, may_be_retried);
+  co_return co_await c_.db.embed_remotely(c_.scope, provider, texts, use, may_be_retried);
 }
 
 void text_write::meter(std::size_t place, std::size_t text_bytes) {

@@ -14,10 +14,8 @@ class text_write {
   explicit text_write(context& c) : c_(c) {}
 
   /// One vector per text. A replay gets placeholders, so the write must use `command`.
-  reply<embedder::vectors> embed(const collection_config& config, const std::vector<std::string>& texts) {
-    return embed(config.embedding_provider, config.dimension, texts);
-  }
-  reply<embedder::vectors> embed(const std::string& provider, std::size_t dimension,
+  reply<embedder::vectors> embed(const collection_record& record, const std::vector<std::string>& texts);
+  reply<embedder::vectors> embed(const std::string& provider, std::size_t dimension, embedding_use use,
                                  const std::vector<std::string>& texts);
   /// The write's item at `place` has the embedding of a text of so many bytes.
   void meter(std::size_t place, std::size_t text_bytes);

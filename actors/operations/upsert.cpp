@@ -1,17 +1,14 @@
 // The upsert of vectors and texts: name and cut, embed, open or create, fit, commit.
 #include <algorithm>
-#include <cmath>
 
 #include "actors/operations/chunked_texts.hpp"
-#include "actors/operations/point_reads.hpp"
 #include "actors/operations/uuid_ids.hpp"
+#include "actors/operations/word_hashes.hpp"
 #include "actors/operations/write_run.hpp"
 #include "base/uuid.hpp"
 #include "storage/apply/records.hpp"
 #include "storage/json/point_request.hpp"
-#include "storage/payload/payload.hpp"
 #include "storage/text/chunking.hpp"
-#include "storage/text/embedding.hpp"
 
 namespace waggle::ops {
 namespace {
@@ -123,26 +120,6 @@ std::size_t given_dimension(const point_upsert& change) {
   return 0;
 }
 
-bool has_word_hashes(const point& stored) {
-  constexpr float rounding_max = 1e-3F;  // of float16
-  const auto content = text_content(stored.payload);
-  if (!content || !*content) return false;
-  std::vector<float> hashes(stored.vector.size());
-  bm25_embedding(**content, hashes);
-  return std::ranges::equal(hashes, stored.vector, [](float a, float b) { return std::abs(a - b) <= rounding_max; });
-}
-
-/// One point with word hashes decides, because an edit may have changed the content of the others.
-bool has_only_client_vectors(const point_page& sample) {
-  bool has_vectors = false;
-  for (const auto& one : sample.points) {
-    if (one.data.vector.empty()) continue;
-    if (has_word_hashes(one.data)) return false;
-    has_vectors = true;
-  }
-  return has_vectors;
-}
-
 bool has_client_vector(const upsert_item& item) {
   const auto* p = std::get_if<point>(&item);
   return p != nullptr && !p->vector.empty();
@@ -157,23 +134,15 @@ failure text_needs_vector(const point_upsert& change) {
   return rest::about_point(std::move(why), static_cast<std::size_t>(text - change.items.begin()), change.items.size());
 }
 
-/// Word hashes would rank at random among a client's vectors. No setting says which of the two a collection holds, so
-/// its first points tell.
 reply<void> check_takes_word_hashes(write_run& run, const point_upsert& change) {
-  constexpr std::size_t sample_points = 8, sample_bytes = 256U << 10;
   if (std::ranges::any_of(change.items, has_client_vector)) co_return text_needs_vector(change);
   const auto reader = co_await run.c.db.open(run.c.scope, run.name, false);
   if (!reader && reader.error().code == ec::collection_not_found) co_return result<void>();
   if (!reader) co_return reader.error();
-  const std::optional<filter> all;
-  const std::string from_start;
-  const auto sample = co_await list_points(run.c, **reader, all, sample_points, 0, from_start, sample_bytes, false);
-  if (!sample) co_return sample.error();
-  auto comparing = run.c.db.compute(run.c.scope, [&]() -> result<void> {
-    if (has_only_client_vectors(*sample)) return text_needs_vector(change);
-    return {};
-  });
-  co_return co_await std::move(comparing);
+  const auto foreign = co_await holds_only_client_vectors(run.c, **reader);
+  if (!foreign) co_return foreign.error();
+  if (*foreign) co_return text_needs_vector(change);
+  co_return result<void>();
 }
 
 /// The model is called only for a request that is valid otherwise.
@@ -202,7 +171,11 @@ reply<void> embed_texts(write_run& run, point_upsert& change) {
                       "The vectors of these texts exceed the 256 MiB limit of one write; send fewer texts");
   if (const auto room = co_await run.c.scope.reserve_points(vector_bytes + waiting.bytes); !room) co_return room;
   const std::vector<std::string> texts(waiting.contents.begin(), waiting.contents.end());
-  auto vectors = co_await run.embeddings.embed(*config, texts);
+  const auto roles = co_await roles_of(run.c, *config);
+  if (!roles) co_return roles.error();
+  auto embedding =
+      run.embeddings.embed(config->embedding_provider, config->dimension, roles->of(embedding_role::document), texts);
+  auto vectors = co_await std::move(embedding);
   if (!vectors) co_return vectors.error();
   for (std::size_t i = 0; i < texts.size(); ++i) {
     waiting.points[i]->vector = std::move((*vectors)[i]);

@@ -11,6 +11,7 @@
 #include "storage/format_gate.hpp"
 #include "storage/json/decoder.hpp"
 #include "storage/json/vector_request.hpp"
+#include "storage/schema/collection_schema.hpp"
 
 namespace waggle::ops {
 
@@ -61,6 +62,18 @@ reply<collection_config> embedding_config(context& c, std::string name) {
   }
   if (reader.error().code != ec::collection_not_found) co_return reader.error();
   co_return default_config(c, name, c.config.collections.dimension);
+}
+
+embedding_roles roles_of_new_collection(const context& c, const std::string& provider) {
+  return c.db.all_speak(format_gate::release_0_3) ? c.db.providers().roles(provider) : embedding_roles();
+}
+
+reply<embedding_roles> roles_of(context& c, const collection_config& config) {
+  if (!c.db.providers().is_remote(config.embedding_provider)) co_return embedding_roles();
+  const auto reader = co_await c.db.open(c.scope, config.name, false);
+  if (reader) co_return (*reader)->schema()->roles();
+  if (reader.error().code != ec::collection_not_found) co_return reader.error();
+  co_return roles_of_new_collection(c, config.embedding_provider);
 }
 
 result<void> check_has_default_vector(const collection_config& config) {
@@ -116,7 +129,8 @@ reply<std::vector<float>> embed_one(context& c, const collection_record& record,
   if (auto has = check_has_default_vector(config); !has) co_return has.error();
   std::vector<std::string> texts;
   texts.push_back(std::move(text));
-  auto vectors = co_await c.db.embed(c.scope, config.embedding_provider, std::move(texts), config.dimension);
+  auto use = record.schema()->roles().of(embedding_role::query);
+  auto vectors = co_await c.db.embed(c.scope, config.embedding_provider, std::move(texts), config.dimension, std::move(use));
   if (!vectors) co_return vectors.error();
   co_return std::move(vectors->front());
 }

@@ -9,6 +9,7 @@
 
 #include "base/error.hpp"
 #include "base/ids.hpp"
+#include "storage/embedding_roles.hpp"
 
 namespace waggle {
 
@@ -26,6 +27,7 @@ class embedder {
     tenant_id tenant;
     int deadline_ms = 0;
     std::string_view traceparent;
+    embedding_use use = {};
   };
   struct call_plan {
     std::vector<std::span<const std::string>> batches;  ///< the texts of each call
@@ -44,6 +46,9 @@ class embedder {
   virtual std::string_view model(const std::string& provider) const = 0;
   /// Bytes of text that its model reads whole; 0 if that is not configured.
   virtual std::size_t chunk_size(const std::string& provider) const = 0;
+  /// Tokens that its model reads; 0 if that is not configured.
+  virtual std::size_t max_tokens(const std::string& provider) const = 0;
+  virtual embedding_roles roles(const std::string& provider) const = 0;
   /// UNSUPPORTED_MODEL if the provider's vectors cannot be compared with those of `model`.
   virtual result<void> check_model(const std::string& provider, std::string_view model) const = 0;
   /// How a remote provider takes these texts.

@@ -1,6 +1,7 @@
 #include "actors/sharding/change_page.hpp"
 
 #include <algorithm>
+#include <unordered_set>
 
 #include "storage/apply/change_trim.hpp"
 #include "storage/apply/keyspace.hpp"
@@ -8,9 +9,12 @@
 
 namespace waggle {
 namespace {
-result<void> add_change(change_page& page, const std::string& id, const collection_store::value& stored) {
+result<void> add_change(change_page& page, const std::string& id, const collection_store::value& stored,
+                        std::unordered_set<std::string>& taken) {
   auto& ops = page.command.ops;
   ++page.changes;
+  // A point that was deleted and written again has two changes. A second expiry would delete a staged chunk.
+  if (!taken.insert(id).second) return {};
   if (!stored) {
     std::get<delete_points_op>(ops[1]).ids.push_back(id);
     return {};
@@ -48,6 +52,7 @@ result<void> add_shard_changes(const collection_store& store, const tenant_keysp
   if (!trimmed) return trimmed.error();
   if (*trimmed > std::max(copied, began))
     return failure(ec::precondition_failed, "Delete records were trimmed before the copy had read them");
+  std::unordered_set<std::string> taken;
   for (std::size_t next = 0; next < changes.size() && page.bytes < change_page::bytes_max;) {
     std::vector<std::string> wanted(std::min(cursor.keys_at_once, changes.size() - next));
     for (std::size_t i = 0; i < wanted.size(); ++i) wanted[i] = keys.point(of.id, shard, changes[next + i].second);
@@ -61,7 +66,7 @@ result<void> add_shard_changes(const collection_store& store, const tenant_keysp
     for (const auto& stored : *values) {
       if (stored) largest = std::max(largest, stored->size());
       if (page.bytes >= change_page::bytes_max) continue;
-      if (const auto added = add_change(page, changes[next].second, stored); !added) return added.error();
+      if (const auto added = add_change(page, changes[next].second, stored, taken); !added) return added.error();
       copied = changes[next++].first;
     }
     const auto most = std::min(2 * cursor.keys_at_once, collection_store::keys_at_once);

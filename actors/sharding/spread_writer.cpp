@@ -6,6 +6,7 @@
 #include "actors/data/collection_reader.hpp"
 #include "actors/data/collection_state.hpp"
 #include "actors/data/write_split.hpp"
+#include "actors/sharding/operation_items.hpp"
 #include "base/uuid.hpp"
 #include "storage/apply/account.hpp"
 #include "storage/apply/embedding_usage.hpp"
@@ -58,29 +59,6 @@ bool promises_too_much(const tenant_record& account, const quota_limits& limits)
   return (limits.points && points > 0 && account.now.points + points > *limits.points) || (limits.bytes && bytes > 0 && account.now.bytes + bytes > *limits.bytes);
 }
 
-/// The ids of the items that operations have, and how much they add if all their points are new.
-struct contents {
-  std::vector<std::string> ids;
-  holding at_most;
-
-  explicit contents(const std::vector<operation>& ops) {
-    for (const auto& op : ops) std::visit(*this, op);
-  }
-  template <class Op>
-  void operator()(const Op& op) {
-    if constexpr (requires { op.points; }) {
-      for (const auto& p : op.points) {
-        ids.push_back(p.id.str());
-        at_most = at_most + holding{1, logical_bytes(p)};
-      }
-    } else if constexpr (requires { op.ids; }) {
-      ids.insert(ids.end(), op.ids.begin(), op.ids.end());
-    } else if constexpr (requires { op.id; }) {
-      ids.push_back(op.id);
-    }
-  }
-};
-
 /// Removes the items whose routing id `applies`, and keeps the order of the others. True if that has emptied the operation.
 struct item_remover {
   std::function<bool(const std::string&)> applies;
@@ -89,7 +67,7 @@ struct item_remover {
   bool operator()(Op& op) const {
     if constexpr (std::is_same_v<Op, replace_text_op>) {
       return applies(op.parent);
-    } else if constexpr (std::is_same_v<Op, update_point_op> || std::is_same_v<Op, set_expiry_op>) {
+    } else if constexpr (std::is_same_v<Op, update_point_op> || std::is_same_v<Op, set_expiry_op> || std::is_same_v<Op, document_op>) {
       return applies(op.id);
     } else if constexpr (std::is_same_v<Op, upsert_points_op>) {
       return std::erase_if(op.points, [this](const point& p) { return applies(p.id.str()); }) > 0 && op.points.empty();
@@ -119,7 +97,7 @@ void remove_items(sharded_write& split, std::function<bool(const std::string&)> 
 std::vector<std::string> item_ids(const sharded_write& split) {
   std::vector<std::string> ids;
   for (const auto& one : split.parts) {
-    const contents has(one.ops);
+    const operation_items has(one.ops);
     ids.insert(ids.end(), has.ids.begin(), has.ids.end());
   }
   return ids;
@@ -178,7 +156,7 @@ struct spread_writer::at_home {
 
 struct spread_writer::part {
   shard_ops what;
-  contents has;
+  operation_items has;
   std::optional<result<shard_reply>> answer = {};
 
   bool is_due() const { return !answer || (*answer && (*answer)->wants); }
@@ -399,7 +377,7 @@ spread_writer::reply<write_outcome> spread_writer::write(call_context& scope, co
   }
   std::vector<part> parts;
   for (auto& one : split.parts) {
-    contents has(one.ops);
+    operation_items has(one.ops);
     parts.push_back({std::move(one), std::move(has)});
   }
   const auto sent = co_await send(scope, to, *command, std::move(*home), parts);

@@ -9,6 +9,7 @@
 #include "base/log.hpp"
 #include "storage/apply/account.hpp"
 #include "storage/apply/snapshot_task.hpp"
+#include "storage/chunk_stage.hpp"
 
 namespace waggle {
 namespace {
@@ -139,6 +140,7 @@ result<std::optional<log_entry>> ended_points::find_ended(const tenant_context& 
       auto scanned = node_.kv.scan(kv_family::points, begin, end, [&](std::string_view key, std::string_view id) {
         const auto place = tenant_keyspace::rest(key);
         const auto ends_ms = static_cast<std::int64_t>(tenant_keyspace::read_be64(place));
+        if (is_staged(ends_ms)) return false;  // they sort last
         if (ends_ms > now_ms) {
           next_end_ms = std::min(next_end_ms, ends_ms);
           return false;

@@ -35,17 +35,22 @@ failure provider_rejected(const embedding_provider& p, int status, std::span<con
                  std::move(details));
 }
 
-std::string embedding_request(const embedding_provider& p, std::span<const std::string> texts) {
+std::string embedding_request(const embedding_provider& p, std::span<const std::string> texts, const embedding_use& use) {
+  // The first to name a member wins.
+  auto members = use.untruncated ? p.no_truncation_body : std::map<std::string, std::string>();
+  if (use.members == embedding_role::query) members.insert(p.query_body.begin(), p.query_body.end());
+  if (use.members == embedding_role::document) members.insert(p.document_body.begin(), p.document_body.end());
+  members.insert(p.extra_body.begin(), p.extra_body.end());
   std::string body;
   json_writer w(body);
   w.begin_object();
   if (!p.model.empty()) w.member("model", p.model);
   if (p.send_dimensions) w.member("dimensions", p.dimension);
   w.key("input").begin_array();
-  for (const auto& text : texts) w.value(text);
+  for (const auto& text : texts) w.value(use.prefix + text);
   w.end_array();
-  if (!p.extra_body.contains("encoding_format")) w.member("encoding_format", "float");
-  for (const auto& [name, json] : p.extra_body)
+  if (!members.contains("encoding_format")) w.member("encoding_format", "float");
+  for (const auto& [name, json] : members)
     if (json != "null") w.member_raw(name, json);
   w.end_object();
   return body;

@@ -15,7 +15,7 @@ namespace waggle {
 std::size_t embedding_batch_size(const embedding_provider& provider, std::span<const std::string> texts);
 /// 400 VALIDATION_ERROR with details{provider, reason}: sending these texts again would not help.
 failure provider_rejected(const embedding_provider& provider, int status, std::span<const std::string> texts);
-std::string embedding_request(const embedding_provider& provider, std::span<const std::string> texts);
+std::string embedding_request(const embedding_provider& provider, std::span<const std::string> texts, const embedding_use& use = {});
 /// A larger answer can't be a good one: pretty-printed doubles, and room for what else it says.
 std::size_t embedding_answer_bytes_max(const embedding_provider& provider, std::size_t texts);
 /// `count` vectors in the order of the texts. Refused with not_ready: no JSON, another count, an index twice or out of

@@ -86,6 +86,18 @@ std::size_t embeddings::chunk_size(const std::string& provider) const {
   return it == providers_.end() ? 0 : it->second.chunk_size;
 }
 
+std::size_t embeddings::max_tokens(const std::string& provider) const {
+  const auto it = providers_.find(provider);
+  return it == providers_.end() ? 0 : it->second.max_tokens;
+}
+
+embedding_roles embeddings::roles(const std::string& provider) const {
+  const auto it = providers_.find(provider);
+  if (it == providers_.end()) return {};
+  const auto& p = it->second;
+  return {p.query_prefix, p.document_prefix, !p.query_body.empty() || !p.document_body.empty()};
+}
+
 result<void> embeddings::check_model(const std::string& provider, std::string_view model) const {
   const auto it = providers_.find(provider);
   if (it == providers_.end()) return {};  // `check` tells that
@@ -122,7 +134,7 @@ embedder::call_plan embeddings::plan(const std::string& provider, std::span<cons
 
 boost::asio::awaitable<result<embedder::batch>> embeddings::fetch(const std::string& provider, std::span<const std::string> texts, const caller& who) {
   const auto& p = providers_.at(provider);
-  auto request = embedding_http_request(p, embedding_request(p, texts), who.traceparent);
+  auto request = embedding_http_request(p, embedding_request(p, texts, who.use), who.traceparent);
   request.answer_bytes_max = embedding_answer_bytes_max(p, texts.size());
   auto answer = co_await post(p, request, "", texts, who);
   if (!answer) co_return answer.error();

@@ -37,6 +37,10 @@ struct embedding_provider {
   std::vector<std::string> model_aliases;  ///< other names of the same model
   /// Members of every request, as JSON. They replace the usual ones, and "null" omits one.
   std::map<std::string, std::string> extra_body;
+  /// Further members by the call's `embedding_use`, which replace those.
+  std::map<std::string, std::string> query_body, document_body, no_truncation_body;
+  std::string query_prefix, document_prefix;
+  std::size_t max_tokens = 0;  ///< that the model reads; 0: not known
 
   bool reranks() const { return protocol != provider_protocol::openai; }
 };
@@ -51,6 +55,8 @@ class embeddings final : public embedder {
   bool is_remote(const std::string& provider) const override { return providers_.contains(provider); }
   std::string_view model(const std::string& provider) const override;
   std::size_t chunk_size(const std::string& provider) const override;
+  std::size_t max_tokens(const std::string& provider) const override;
+  embedding_roles roles(const std::string& provider) const override;
   result<void> check_model(const std::string& provider, std::string_view model) const override;
   call_plan plan(const std::string& provider, std::span<const std::string> texts) const override;
   boost::asio::awaitable<result<batch>> fetch(const std::string& provider, std::span<const std::string> texts, const caller& who) override;

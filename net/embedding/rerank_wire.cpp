@@ -36,7 +36,7 @@ result<std::vector<float>> read_rerank_answer(const embedding_provider& provider
   json_parser parser;
   const auto root = parser.parse(body);
   if (!root) return provider_failed(provider, "its answer is not JSON");
-  const auto results = tei ? *root : (*root)["results"];
+  const auto results = tei ? *root : (*root)[(*root)["results"].present() ? "results" : "data"];
   if (!results.is_array()) return provider_failed(provider, "its answer has no list of scores; check its `protocol`");
   if (results.size() != count)
     return provider_failed(

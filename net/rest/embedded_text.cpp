@@ -12,6 +12,7 @@ struct embed_request {
   std::string text, model;
   std::size_t dimension = 0;
   bool normalize = false;
+  embedding_use use = {};
 };
 
 result<embed_request> read_embed_request(const handler_context& c, json_members members) {
@@ -25,6 +26,12 @@ result<embed_request> read_embed_request(const handler_context& c, json_members 
                   "is less than the text's bytes, and texts are never truncated; shorten the text or remove it");
   request.normalize =
       fields.boolean({"normalize"}, parameters["normalize"].is_bool() && parameters["normalize"].as_bool());
+  // Release 0.2.0 ignored the member, so another value is no error.
+  if (const auto type = members["input_type"];
+      type.is_string() && (type.as_string() == "query" || type.as_string() == "document"))
+    request.use = c.db.providers()
+                      .roles(request.model)
+                      .of(type.as_string() == "query" ? embedding_role::query : embedding_role::document);
   if (fields.failed()) return fields.fault();
   if (request.text.empty()) return failure::validation("text", "must not be empty");
   const auto own = c.db.providers().dimension(request.model, c.config.collections.dimension);
@@ -48,7 +55,7 @@ ops::reply<embedded_text> embed_requested_text(handler_context& c, json_members 
   // Copies of the text, and a hash for each of its words.
   if (const auto room = co_await c.scope.reserve_input(9 * request->text.size()); !room) co_return room.error();
   std::vector<std::string> texts(1, request->text);
-  auto vectors = co_await c.db.embed(c.scope, request->model, std::move(texts), request->dimension);
+  auto vectors = co_await c.db.embed(c.scope, request->model, std::move(texts), request->dimension, request->use);
   if (!vectors) co_return vectors.error();
   if (request->normalize) scale_to_unit_length(vectors->front());
   embedded_text made{std::move(request->text), std::move(request->model), std::move(vectors->front())};

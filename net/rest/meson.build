@@ -5,7 +5,7 @@ rest_requests_lib = static_library('waggle_rest_requests',
     'write_forms.cpp']),
   include_directories: root_inc, dependencies: [auth_dep, json_dep, query_dep, text_dep])
 rest_requests_dep = declare_dependency(link_with: rest_requests_lib, dependencies: [json_dep, query_dep, text_dep])
-rest_deps = [rest_requests_dep, audit_dep, operations_dep, peers_dep, identity_dep, config_dep,
+rest_deps = [rest_requests_dep, audit_dep, operations_dep, documents_dep, peers_dep, identity_dep, config_dep,
   metrics_dep, tenancy_dep, metering_dep]
 rest_lib = static_library('waggle_rest',
   custom_target(kwargs: hot_unit, output: 'pipeline.unity.cpp', input: [
@@ -16,6 +16,7 @@ rest_lib = static_library('waggle_rest',
     'collection_calls.cpp', 'collections.cpp', 'data_request.cpp', 'embedded_text.cpp', 'shapes.cpp',
     'step_rights.cpp', 'vector_pages.cpp', 'vectors.cpp']),
   custom_target(kwargs: async_unit, output: 'point_routes.unity.cpp', input: ['point_routes.cpp', 'point_writes.cpp']),
+  custom_target(kwargs: async_unit, output: 'documents.unity.cpp', input: ['document_routes.cpp']),
   custom_target(kwargs: async_unit, output: 'search.unity.cpp', input: ['search_responses.cpp', 'search_routes.cpp']),
   cpp_args: hot_args, include_directories: root_inc, dependencies: rest_deps)
 rest_dep = declare_dependency(link_with: rest_lib, dependencies: rest_deps)

@@ -3,6 +3,7 @@
 #include <map>
 #include <string>
 
+#include "net/rest/document_schemas.hpp"
 #include "net/rest/main_schemas.hpp"
 
 namespace waggle::rest {
@@ -136,7 +137,7 @@ constexpr std::string_view one_text = "{collection: string, text: string, id|cli
 constexpr std::string_view vector_batch_request = "{collection: string, vectors|points: [NewVector], config?: BatchOptions}";
 constexpr std::string_view update_batch = "{collection: string, updates: [{id: Id," WAGGLE_CHANGING "}], config?: BatchOptions}";
 constexpr std::string_view delete_batch = "{collection: string, ids|vector_ids: [Id], config?: BatchOptions}";
-constexpr std::string_view embedding_request = "{text: string, model?: string, dimension?: integer, normalize?: boolean, parameters?: {normalize?: boolean, max_length?: integer}}";
+constexpr std::string_view embedding_request = "{text: string, model?: string, input_type?: string, dimension?: integer, normalize?: boolean, parameters?: {normalize?: boolean, max_length?: integer}}";
 
 // The order is that of the route table, and so of /docs and of the header Allow.
 constexpr route_schema schemas[] = {
@@ -482,14 +483,15 @@ constexpr route_schema schemas[] = {
 }  // namespace
 
 std::span<const named_schema> named_schemas() {
-  static const auto all = with_main_schemas(named);
+  static const auto all = with_main_schemas(with_document_schemas(named));
   return all;
 }
 
 const route_schema& schema_of(const route& r) {
   static const auto by_route = [] {
     std::map<std::string, const route_schema*> all;
-    for (const auto& s : schemas) all.emplace(s.route, &s);
+    static const auto listed = with_document_routes(schemas);
+    for (const auto& s : listed) all.emplace(s.route, &s);
     return all;
   }();
   return *by_route.at(std::string(r.method) + " " + std::string(r.path));

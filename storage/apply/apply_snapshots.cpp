@@ -4,6 +4,7 @@
 
 #include "storage/apply/runner.hpp"
 #include "storage/apply/snapshot_task.hpp"
+#include "storage/apply/staged_chunks.hpp"
 
 namespace waggle {
 namespace {
@@ -156,7 +157,7 @@ result<std::string> state_machine::runner::restore_step(const snapshot_progress&
   for (const auto& [id, bytes] : saved->by_id) {
     if (!present->until.empty() && id >= present->until) break;
     const auto lost = value_reference::decode(bytes);
-    if (has_ended(lost ? lost->rest : std::string_view(bytes), task.as_of_ms)) continue;
+    if (record_has_lapsed(lost ? lost->rest : std::string_view(bytes), task.as_of_ms)) continue;
     const auto old = present->by_id.extract(id);
     const auto old_bytes = old.empty() ? std::string_view() : std::string_view(old.mapped());
     if (auto done = (*writer)->restore_point(id, old_bytes, bytes); !done) return done.error();

@@ -48,6 +48,8 @@ class state_machine::runner {
   result<void> operator()(const create_snapshot_op& op);
   result<void> operator()(const restore_snapshot_op& op);
   result<void> operator()(const snapshot_indexes_op& op);
+  // Documents: apply_documents.cpp.
+  result<void> operator()(const document_op& op);
   // Snapshots in steps: apply_snapshots.cpp.
   result<void> operator()(const snapshot_task_op& op);
   result<void> operator()(const delete_snapshot_op& op);

@@ -9,6 +9,7 @@
 #include "storage/apply/records.hpp"
 #include "storage/apply/snapshot_task.hpp"
 #include "storage/apply/vector_rules.hpp"
+#include "storage/chunk_stage.hpp"
 #include "storage/kv/value_sharing.hpp"
 #include "storage/vector_codec.hpp"
 #include "storage/payload/payload.hpp"
@@ -317,7 +318,7 @@ result<void> shard_writer::restore_snapshot(const std::string& id, write_outcome
     auto record = decode_stored_point(tenant_keyspace::rest(key).substr(skip), value);
     if (!record)
       bad = record.error();
-    else if (!record->data.expired(now_ms_))
+    else if (!has_lapsed(record->data.expires_ms, now_ms_))
       kept.push_back(std::move(*record));
   });
   if (!scanned) return scanned.error();

@@ -3,6 +3,7 @@
 #include "base/codec.hpp"
 #include "storage/apply/records.hpp"
 #include "storage/apply/stored_point.hpp"
+#include "storage/chunk_stage.hpp"
 #include "storage/kv/quarantined_records.hpp"
 
 namespace waggle {
@@ -175,7 +176,7 @@ result<void> snapshot_planner::measure() {
       decoded = record.error();
       return false;
     }
-    if (!record->data.expired(op_.as_of_ms)) {
+    if (!has_lapsed(record->data.expires_ms, op_.as_of_ms)) {
       ++size.points;
       size.bytes += logical_bytes(record->data);
       size.payload_bytes += record->data.payload.size();

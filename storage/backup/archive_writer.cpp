@@ -3,7 +3,9 @@
 #include "storage/apply/records.hpp"
 #include "storage/backup/canonical_json.hpp"
 #include "storage/backup/collection_settings.hpp"
+#include "storage/chunk_stage.hpp"
 #include "storage/json/vector_request.hpp"
+#include "storage/schema/collection_schema.hpp"
 
 namespace waggle {
 namespace {
@@ -22,7 +24,8 @@ void append_stored(std::string& out, const point& p) {
   }
   rest::write_named_vectors(w, point_vectors(p), nullptr);
   if (!p.payload.empty()) w.member_raw("payload", p.payload);
-  if (p.expires_ms != 0) w.member("expires_at", p.expires_ms);
+  if (p.expires_ms > 0) w.member("expires_at", p.expires_ms);
+  if (is_staged(p.expires_ms)) w.member("stage", -p.expires_ms);
   w.end_object();
 }
 
@@ -69,7 +72,7 @@ result<void> write_collection(const tenant_view& view, const viewed_collection& 
 void content_digest::add(const point& p) {
   text_ = points_++ == 0 ? "[{\"data\":" : ",{\"data\":";
   append_canonical(text_, std::span<const float>(p.vector));
-  if (p.expires_ms != 0) text_.append(",\"expires_at\":").append(std::to_string(p.expires_ms));
+  if (p.expires_ms > 0) text_.append(",\"expires_at\":").append(std::to_string(p.expires_ms));
   text_ += ",\"id\":";
   append_canonical(text_, p.id.str());
   if (p.id.integer()) text_ += ",\"integer_id\":true";
@@ -94,6 +97,7 @@ void content_digest::add(const point& p) {
     append_canonical(text_, std::span<const float>(p.sparse.values));
     text_ += '}';
   }
+  if (is_staged(p.expires_ms)) text_.append(",\"stage\":").append(std::to_string(-p.expires_ms));
   text_ += '}';
   hash_.add(text_);
 }
@@ -131,7 +135,8 @@ result<void> write_archive(const tenant_view& view, const std::vector<const view
   std::string head = "{\"info\":";
   json_writer w(head);
   auto in_file = about;
-  in_file.has_new_vector_kinds = std::ranges::any_of(what, [](const auto* one) { return one->record.config.has_new_vector_kinds(); });
+  if (std::ranges::any_of(what, [](const auto* one) { return one->record.config.has_new_vector_kinds(); })) in_file.file_version = backup_record::format_version_with_vectors;
+  if (std::ranges::any_of(what, [](const auto* one) { return one->record.schema()->stages_documents(); })) in_file.file_version = backup_record::format_version_with_documents;
   write_backup(w, in_file);
   if (auto written = out.write(head += ",\"collections\":["); !written) return written;
   for (const auto* one : what) {

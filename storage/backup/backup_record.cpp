@@ -17,7 +17,7 @@ void write_backup_members(json_writer& w, const backup_record& b) {
   else
     w.null();
   w.member("created_at", format_rfc3339(b.created_ms)).member("collections", b.collections).member("vector_count", b.vectors);
-  w.member("size_bytes", b.bytes).member("size", b.bytes).member("format_version", b.has_new_vector_kinds ? backup_record::format_version_with_vectors : backup_record::format_version).key("checksum");
+  w.member("size_bytes", b.bytes).member("size", b.bytes).member("format_version", b.file_version).key("checksum");
   if (b.checksum.empty())
     w.null();
   else

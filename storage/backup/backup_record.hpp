@@ -28,8 +28,8 @@ struct backup_kind {
 };
 
 struct backup_record {
-  static constexpr int format_version = 1, format_version_with_vectors = 2;
-  bool has_new_vector_kinds = false;  ///< only while its file is written
+  static constexpr int format_version = 1, format_version_with_vectors = 2, format_version_with_documents = 3;
+  int file_version = format_version;  ///< only while its file is written
   std::string id;  ///< UUIDv4; the only part that is in file names
   tenant_id user;
   std::string name;

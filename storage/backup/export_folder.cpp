@@ -10,6 +10,7 @@
 #include "base/text_out.hpp"
 #include "base/uuid.hpp"
 #include "storage/apply/records.hpp"
+#include "storage/apply/staged_chunks.hpp"
 #include "storage/backup/archive_writer.hpp"
 #include "storage/json/decoder.hpp"
 #include "storage/json/schema_request.hpp"
@@ -160,8 +161,14 @@ result<void> export_folder::open(const tenant_view& view, const viewed_collectio
   const bool matrix = format_ != export_format::jsonl && !what.record.config.may_lack_default_vector();
   if (matrix)
     if (auto made = create(format_ == export_format::npy ? ".npy" : ".fvecs"); !made) return made;
-  if (matrix && format_ == export_format::npy) open_.back()->text = npy_head(what.points, what.record.config.dimension);
-  now_.reset(new collection_writer{what, point_cursor(view, what.record)});
+  auto rows = what.points;
+  for (std::uint32_t s = 0; s < what.record.config.shard_count; ++s) {
+    const auto staged = count_staged(view.store_of(what.record), view.keys(), what.record.id, shard_id(s));
+    if (!staged) return staged.error();
+    rows -= *staged;
+  }
+  if (matrix && format_ == export_format::npy) open_.back()->text = npy_head(rows, what.record.config.dimension);
+  now_.reset(new collection_writer{what, point_cursor(view, what.record), rows});
   return {};
 }
 
@@ -219,12 +226,13 @@ result<bool> export_folder::write_points() {
     const auto next = now_->points.next();
     if (!next) return next.error();
     if (!*next) {
-      if (now_->written == now_->what.points) return false;
+      if (now_->written == now_->rows) return false;
       return failure::internal("a collection has another number of points than its counters say");
     }
     const point& p = **next;
-    ++now_->written;
     bytes += logical_bytes(p);
+    if (is_staged(p.expires_ms)) continue;
+    ++now_->written;
     append_line(lines.text, p, !vectors, now_->what.record.config.vectors);
     if (auto written = lines.flush(); !written) return written.error();
     if (!vectors) continue;

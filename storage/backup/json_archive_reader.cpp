@@ -3,6 +3,7 @@
 #include <charconv>
 
 #include "storage/apply/records.hpp"
+#include "storage/chunk_stage.hpp"
 #include "storage/json/point_request.hpp"
 
 namespace waggle {
@@ -70,7 +71,7 @@ result<void> json_archive_reader::read_info() {
   const auto info = parsed();
   if (!info) return info.error();
   std::uint64_t version = 0;
-  if ((*info)["format_version"].get_uint64(version) && version > backup_record::format_version_with_vectors)
+  if ((*info)["format_version"].get_uint64(version) && version > backup_record::format_version_with_documents)
     return not_a_backup("The backup has a newer format version; upgrade the node");
   return {};
 }
@@ -213,6 +214,7 @@ result<point> json_archive_reader::read_one_point() {
     if (end != text.data() + text.size() || std::to_string(n) != text) return not_a_backup("An id is marked as an integer but is not one");
     p->id = point_id::from_integer(n);
   }
+  if (std::int64_t stage = 0; (*value)["stage"].get_int64(stage) && stage > 0 && is_staged(-stage)) p->expires_ms = -stage;
   return p;
 }
 

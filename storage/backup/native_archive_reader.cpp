@@ -5,6 +5,7 @@
 #include "storage/apply/records.hpp"
 #include "storage/backup/backup_file.hpp"
 #include "storage/backup/json_pieces.hpp"
+#include "storage/chunk_stage.hpp"
 
 namespace waggle {
 namespace {
@@ -73,7 +74,7 @@ result<const native::entry*> native_archive_reader::next_live() {
     for (auto& one : lanes_) one.taken = one.now && one.now->id == first->now->id;
     // What has ended since it was saved was not there any more.
     const auto ends_ms = first == &lanes_.front() ? 0 : first->now->expires_ms;
-    if (first->now->gone || (ends_ms != 0 && ends_ms <= files_.front().taken_ms())) continue;
+    if (first->now->gone || has_lapsed(ends_ms, files_.front().taken_ms())) continue;
     if (limits_.hash) root_.add(first->cursor.leaf());
     return first->now;
   }

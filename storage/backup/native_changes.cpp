@@ -5,6 +5,7 @@
 #include "storage/apply/change_trim.hpp"
 #include "storage/apply/keyspace.hpp"
 #include "storage/apply/records.hpp"
+#include "storage/chunk_stage.hpp"
 
 namespace waggle {
 namespace {
@@ -72,7 +73,7 @@ result<std::vector<std::optional<point>>> points_in(const tenant_view& view, con
     if (!(*stored)[i]) continue;
     auto record = decode_point(which[i].id, *(*stored)[i]);
     if (!record) return record.error();
-    if (!record->data.expired(view.now_ms())) all[i] = std::move(record->data);
+    if (!has_lapsed(record->data.expires_ms, view.now_ms())) all[i] = std::move(record->data);
   }
   return all;
 }

@@ -6,6 +6,7 @@
 
 #include "base/checksum.hpp"
 #include "storage/backup/json_pieces.hpp"
+#include "storage/chunk_stage.hpp"
 #include "storage/log/lz4_block.hpp"
 #include "storage/vector_codec.hpp"
 #include "storage/payload/payload.hpp"
@@ -65,7 +66,7 @@ result<std::uint32_t> read_header(std::string_view bytes) {
   const auto said = r.fixed<std::uint32_t>();
   const auto sum = r.fixed<std::uint32_t>();
   if (!r.ok() || sum != crc32c(bytes.substr(0, header_bytes - sizeof sum))) return malformed("The header of the backup is damaged");
-  if (said < first_version || said > version_with_vectors) return malformed("The backup has a newer format version; upgrade the node");
+  if (said < first_version || said > version_with_documents) return malformed("The backup has a newer format version; upgrade the node");
   return said;
 }
 
@@ -148,7 +149,7 @@ result<point> read_point(const entry& from, std::uint32_t dimension, bool foreig
   p.id = point_id::trusted(id->str(), (flags & integer_id) != 0);
   if (p.id.integer() && !is_integer(p.id.str())) return wrong("has an id that is marked as an integer but is not one");
   if (flags & ends) p.expires_ms = r.fixed<std::int64_t>();
-  if ((flags & ends) && (p.expires_ms <= 0 || p.expires_ms > expires_ms_max)) return wrong("has an invalid expiry time");
+  if ((flags & ends) && !is_staged(p.expires_ms) && (p.expires_ms <= 0 || p.expires_ms > expires_ms_max)) return wrong("has an invalid expiry time");
   if (!take_floats(r, flags & lacks_vector ? 0 : dimension, p.vector)) return wrong("has the wrong dimension, or numbers that are not finite");
   if (flags & has_sparse) {
     const auto count = r.varint();

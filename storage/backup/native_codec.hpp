@@ -12,7 +12,7 @@
 namespace waggle::native {
 
 inline constexpr std::string_view magic = "WGLBAK\r\n";
-inline constexpr std::uint32_t first_version = 1, version_with_graphs = 2, version_with_vectors = 3;
+inline constexpr std::uint32_t first_version = 1, version_with_graphs = 2, version_with_vectors = 3, version_with_documents = 4;
 inline constexpr std::size_t header_bytes = 16;
 std::string header(std::uint32_t version);
 /// The file says that it is a native backup: whatever is wrong with it is said by its reader.

@@ -7,6 +7,7 @@
 #include "storage/backup/archive_writer.hpp"
 #include "storage/backup/collection_settings.hpp"
 #include "storage/backup/native_output.hpp"
+#include "storage/schema/collection_schema.hpp"
 
 namespace waggle {
 namespace {
@@ -15,14 +16,14 @@ class native_writer {
   native_writer(const tenant_view& view, const graph_source& graphs, packed_output& out, const work_watch& watch)
       : view_(view), graphs_(graphs), out_(out, watch) {}
 
-  result<void> begin(const backup_record& about, const native_base* base, bool new_vector_kinds) {
+  result<void> begin(const backup_record& about, const native_base* base, bool new_vector_kinds, bool documents) {
     std::string text;
     json_writer w(text);
     w.begin_object();
     write_backup_members(w, about);
     if (base) w.member("base_checksum", base->checksum);
     w.member("taken_ms", view_.now_ms()).end_object();
-    return out_.begin(new_vector_kinds ? native::version_with_vectors : graphs_ ? native::version_with_graphs : native::first_version, text);
+    return out_.begin(documents ? native::version_with_documents : new_vector_kinds ? native::version_with_vectors : graphs_ ? native::version_with_graphs : native::first_version, text);
   }
 
   result<void> write(const viewed_collection& one, const native_base* base) {
@@ -122,7 +123,8 @@ class native_writer {
 result<void> write_native_archive(const tenant_view& view, const std::vector<const viewed_collection*>& what, const backup_record& about,
                                   const native_base* base, const graph_source& graphs, packed_output& out, const work_watch& watch) {
   native_writer writer(view, graphs, out, watch);
-  if (auto begun = writer.begin(about, base, std::ranges::any_of(what, [](const auto* one) { return one->record.config.has_new_vector_kinds(); })); !begun) return begun;
+  const bool documents = std::ranges::any_of(what, [](const auto* one) { return one->record.schema()->stages_documents(); });
+  if (auto begun = writer.begin(about, base, std::ranges::any_of(what, [](const auto* one) { return one->record.config.has_new_vector_kinds(); }), documents); !begun) return begun;
   for (const auto* one : what)
     if (auto written = writer.write(*one, base); !written) return written;
   return writer.end();

@@ -3,6 +3,7 @@
 #include "storage/apply/records.hpp"
 #include "storage/apply/vector_rules.hpp"
 #include "storage/backup/collection_settings.hpp"
+#include "storage/schema/collection_schema.hpp"
 #include "storage/schema/notes_document.hpp"
 
 namespace waggle {
@@ -77,7 +78,8 @@ result<void> snapshot_file_writer::begin() {
   }
   std::string about;
   json_writer(about).begin_object().member("id", snapshot_.id).member("taken_ms", snapshot_.created_ms).end_object();
-  const auto version = shown.config.has_new_vector_kinds() ? native::version_with_vectors : native::first_version;
+  auto version = shown.config.has_new_vector_kinds() ? native::version_with_vectors : native::first_version;
+  if (collection_.schema()->stages_documents()) version = native::version_with_documents;
   if (auto written = out_.begin(version, about); !written) return written;
   std::string head;
   json_writer w(head);

@@ -8,6 +8,7 @@
 #include "storage/apply/lost_points.hpp"
 #include "storage/apply/records.hpp"
 #include "storage/apply/snapshot_task.hpp"
+#include "storage/chunk_stage.hpp"
 #include "storage/kv/lost_vector_marks.hpp"
 
 namespace waggle {
@@ -21,7 +22,7 @@ result<std::uint64_t> count_ended(const collection_store& store, const collectio
   const auto scanned = store.scan(
       kv_family::points, begin, end,
       [&](std::string_view key, std::string_view) {
-        if (static_cast<std::int64_t>(tenant_keyspace::read_be64(tenant_keyspace::rest(key))) > view.now_ms()) return false;
+        if (!has_lapsed(static_cast<std::int64_t>(tenant_keyspace::read_be64(tenant_keyspace::rest(key))), view.now_ms())) return false;
         ++ended;
         return true;
       });
@@ -191,7 +192,7 @@ result<std::optional<point>> point_cursor::read(const lane& one, std::string_vie
   }
   auto record = decode_point(id, value);
   if (!record) return record.error();
-  if (record->seq > one.last || record->data.expired(now_ms_)) return std::optional<point>();
+  if (record->seq > one.last || has_lapsed(record->data.expires_ms, now_ms_)) return std::optional<point>();
   if (lost) return failure(ec::tenant_unavailable, "The vectors that point '" + std::string(id) + "' had then were lost to damage on disk; choose another time");
   return std::optional(std::move(record->data));
 }

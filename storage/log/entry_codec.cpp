@@ -5,6 +5,7 @@
 #include "base/checksum.hpp"
 #include "base/codec.hpp"
 #include "base/limits.hpp"
+#include "storage/log/document_codec.hpp"
 #include "storage/log/entry_prefix.hpp"
 #include "storage/log/entry_version.hpp"
 #include "storage/log/lz4_block.hpp"
@@ -198,6 +199,7 @@ struct op_writer {
     put(w, op.ids);
     put(w, op.values);
   }
+  void operator()(const document_op& op) { put_document(w, op); }
   void operator()(const spread_op& op) { w.text(op.step); }
   void operator()(const shard_terms_op& op) { w.text(op.terms); }
 };
@@ -360,6 +362,7 @@ operation get_operation(byte_reader& r, std::uint8_t version) {
       return commit_graph_op{r.fixed<std::uint64_t>(), r.fixed<std::uint64_t>(), std::string(r.text())};
     case 39: return get_precondition(r);
     case 40: return import_snapshot_op{std::string(r.text()), std::string(r.text()), get_strings(r), get_strings(r)};
+    case 41: return get_document(r);
     default: r.fail(); return delete_collection_op{};
   }
 }

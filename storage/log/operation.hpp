@@ -10,6 +10,7 @@
 
 #include "base/ids.hpp"
 #include "storage/log/collection_config.hpp"
+#include "storage/log/document_operation.hpp"
 #include "storage/log/precondition.hpp"
 #include "storage/log/quota_limits.hpp"
 #include "storage/log/read_counts.hpp"
@@ -196,7 +197,7 @@ struct operation : std::variant<create_collection_op, update_collection_op, dele
                                set_notes_op, change_aliases_op, set_ttl_op, set_expiry_op, set_index_op,
                                delete_unchanged_op, hold_backups_op, build_aside_op, take_place_op, set_encoding_op, carry_graph_op,
                                spread_op, shard_terms_op, snapshot_indexes_op, snapshot_task_op, delete_snapshot_op, trim_changes_op,
-                               filter_write_op, change_vectors_op, commit_graph_op, precondition_op, import_snapshot_op> {
+                               filter_write_op, change_vectors_op, commit_graph_op, precondition_op, import_snapshot_op, document_op> {
   using variant::variant;
 };
 
@@ -207,7 +208,7 @@ bool holds_one_of(const operation& op) {
 /// It is done where the points are.
 inline bool is_about_points(const operation& op) {
   return holds_one_of<upsert_points_op, replace_text_op, delete_points_op, update_point_op, patch_payloads_op, copy_points_op, set_expiry_op,
-                   create_snapshot_op, restore_snapshot_op, snapshot_indexes_op, delete_snapshot_op, trim_changes_op, filter_write_op>(op);
+                   create_snapshot_op, restore_snapshot_op, snapshot_indexes_op, delete_snapshot_op, trim_changes_op, filter_write_op, document_op>(op);
 }
 
 struct shard_ops {

@@ -7,6 +7,14 @@
 #include "storage/text/field_analyzer.hpp"
 
 namespace waggle {
+namespace {
+
+std::string prefix_in(json_value stored) {
+  const bool is_valid = stored.is_string() && stored.as_string().size() <= embedding_roles::prefix_bytes_max;
+  return is_valid ? std::string(stored.as_string()) : std::string();
+}
+
+}  // namespace
 
 collection_schema::collection_schema(std::string_view notes) {
   const notes_document stored(notes);
@@ -14,6 +22,9 @@ collection_schema::collection_schema(std::string_view notes) {
   if (const auto name = stored["vector"]; name.is_string()) native_.vector_name = name.as_string();
   vector_deleted_ = stored["vector_deleted"].is_bool();
   if (const auto model = stored["embedding_model"]; model.is_string()) embedding_model_ = model.as_string();
+  const auto roles = stored["embedding_roles"];
+  roles_ = {prefix_in(roles["query_prefix"]), prefix_in(roles["document_prefix"]), roles["members"].is_bool()};
+  stages_documents_ = stored["documents"].is_bool();
 
   json_value valid_analysis;
   if (const auto settings = stored["text_analysis"]; !settings.missing())

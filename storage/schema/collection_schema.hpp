@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "storage/embedding_roles.hpp"
 #include "storage/payload/declared_index.hpp"
 #include "storage/payload/filter_context.hpp"
 #include "storage/schema/strict_limits.hpp"
@@ -25,6 +26,9 @@ class collection_schema {
   bool default_vector_deleted() const { return vector_deleted_; }
   /// Of its provider when it was created; "" if that is not known.
   const std::string& embedding_model() const { return embedding_model_; }
+  const embedding_roles& roles() const { return roles_; }
+  /// It has had a document that waited for the model, so it may have staged chunks.
+  bool stages_documents() const { return stages_documents_; }
   const text_analysis& analysis() const { return analysis_; }
   /// The settings of `analysis` as JSON, with every member.
   const std::string& analysis_settings() const { return analysis_settings_; }
@@ -40,7 +44,8 @@ class collection_schema {
  private:
   filter_context native_, qdrant_, qdrant_0_2_;
   std::vector<declared_index> declared_;
-  bool vector_deleted_ = false;
+  bool vector_deleted_ = false, stages_documents_ = false;
+  embedding_roles roles_;
   std::string embedding_model_, analysis_settings_;
   text_analysis analysis_;
   std::shared_ptr<const strict_limits> strict_;

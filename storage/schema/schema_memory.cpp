@@ -72,6 +72,7 @@ std::size_t schema_bytes(const collection_schema& schema) {
   constexpr std::size_t dialects = 3, key_copies = 3;
   auto bytes =
       dialects * schema.vector_name().size() + schema.embedding_model().size() + schema.analysis_settings().size();
+  bytes += schema.roles().query_prefix.size() + schema.roles().document_prefix.size();
   for (const auto& index : schema.filters(filter_dialect::qdrant).indexes.all())
     bytes += index_bytes + key_copies * index->key.size() + index->path.steps().size() * sizeof(payload_path::step) +
              option_growth * index->schema.size();

@@ -83,6 +83,11 @@ class Alone:
             {"id": id, "vector": [0.1, 0.2, 0.3, 0.4], "payload": {"kind": "a", "content": "honeybee dance", "file_path": path}}
             for id, path in (("v1", "bees.md"), ("v2", "ants.md"))]})
         client.delete("/collections/papers")
+        if "/documents" in example.path:
+            real["docs"] = "handbook"
+            if client.get("/collections/handbook").status == 404:
+                client.ok("POST", "/collections", {"name": "handbook", "embedding_provider": "bm25"})
+            client.ok("PUT", "/collections/handbook/documents/bees.md", {"text": "Bees dance."})
         if example.function == "create_collection":
             client.ok("DELETE", "/collections/docs")
         if example.function in ("restore_snapshot", "delete_snapshot", "backup.download"):

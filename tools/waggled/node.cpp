@@ -26,6 +26,7 @@
 #include "net/grpc/connection.hpp"
 #include "net/qdrant/handlers.hpp"
 #include "net/qdrant/snapshots.hpp"
+#include "net/rest/document_routes.hpp"
 #include "net/rest/handlers.hpp"
 #include "net/vectorizer/routes.hpp"
 #include "storage/apply/layout.hpp"
@@ -144,6 +145,7 @@ result<void> node::start() {
       children::service("scrub", tenancy_->scrubs),
       children::service("history_retention", tenancy_->history),
       {"job_runners", resume_migration, [this] { data_->jobs->stop(); }},
+      children::service("embedding_jobs", tenancy_->embedding),
       children::service("tenant_lifecycle", tenancy_->keeper),
       children::service("tenant_census", tenancy_->census),
       children::service("tenant_transfer", tenancy_->copies),
@@ -343,6 +345,7 @@ rest::route_table node::routes() {
   auto& door = *access_->door;
   rest::route_table table;
   table.add(rest::data_routes);
+  table.add(rest::document_routes, {*tenancy_->embedding});
   table.add(rest::server_routes, {config_, state_, metrics_, front_->tenants->slow});
   table.add(rest::identity_routes, {config_, access_->identity.get(), door, known_.standings});
   table.add(rest::audit_routes, {access_->audit.get(), access_->audit_records.get()});

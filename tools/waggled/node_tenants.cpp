@@ -7,6 +7,10 @@ result<void> node::open_tenants() {
   tenancy_->migration = std::make_unique<tenant_migration>(*services_, *data_->entries, *data_->records, data_->usage->limits, known_.standings,
                                                            *data_->jobs, *data_->grants);
   auto suspended = [this](const tenant_id& tenant) { return access_->door->suspended(tenant); };
+  auto may_embed = [this, suspended](const tenant_id& tenant) {
+    return known_.standings.state_of(tenant) == tenant_state::active && !suspended(tenant) && !known_.restoring.on();
+  };
+  tenancy_->embedding = std::make_unique<embedding_jobs>(embedding_jobs::parts{*services_, *groups_, *data_->db, *data_->grants, *data_->jobs, may_embed});
   tenancy_->census = std::make_unique<rest::tenant_census>(*runtime_, *data_->roll, *tenancy_->keeper, suspended, clock_);
   tenancy_->keeper->when_erased([this](const tenant_id& tenant, const tenant_standing& standing) {
     if (access_->hub) access_->hub->forget_keys_of(tenant);

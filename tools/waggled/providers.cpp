@@ -67,7 +67,14 @@ class provider_reader {
     p.batch_max = number("batch_max", p.batch_max, 2048);
     p.batch_bytes_max = number("batch_bytes_max", p.batch_bytes_max, 1u << 30);
     p.send_dimensions = flag("send_dimensions");
-    p.extra_body = extra_body();
+    p.extra_body = body("extra_body");
+    p.query_body = body("query_body");
+    p.document_body = body("document_body");
+    p.no_truncation_body = body("no_truncation_body");
+    p.query_prefix = prefix("query_prefix");
+    p.document_prefix = prefix("document_prefix");
+    if (from_["max_tokens"].present()) p.max_tokens = number("max_tokens", 0, 1u << 20);
+    if (p.max_tokens != 0 && p.max_tokens < 32) refuse("max_tokens must be at least 32");
     p.api_key_header = key_header();
     if (const auto key_file = text("api_key_file"); !key_file.empty()) {
       const auto path = expand_home(key_file, system_environment());
@@ -103,24 +110,31 @@ class provider_reader {
     if (list.present() && (!list.is_array() || names.size() != list.size())) refuse("model_aliases must be an array of strings");
     return names;
   }
-  std::map<std::string, std::string> extra_body() {
-    const auto given = from_["extra_body"];
+  std::string prefix(const std::string& field) {
+    auto given = text(field);
+    if (given.size() > embedding_roles::prefix_bytes_max) refuse(field + " must have at most 1024 bytes");
+    return given;
+  }
+  std::map<std::string, std::string> body(const std::string& field) {
+    const auto given = from_[field];
     std::map<std::string, std::string> members;
-    if (given.present() && !given.is_object()) refuse("extra_body must be an object");
+    if (given.present() && !given.is_object()) refuse(field + " must be an object");
     if (!given.is_object()) return members;
     for (const auto member : given.as_object()) members.emplace(member.key, json_value(member.value).to_text());
     for (const std::string name : {"model", "dimensions", "input", "query", "documents", "texts"})
-      if (members.contains(name)) refuse("extra_body must not have '" + name + "', which the node sets");
+      if (members.contains(name)) refuse(field + " must not have '" + name + "', which the node sets");
     if (const auto format = given["encoding_format"]; !format.missing() && format.to_text() != R"("float")")
-      refuse(R"(extra_body.encoding_format must be "float" or null)");
+      refuse(field + R"(.encoding_format must be "float" or null)");
     return members;
   }
   void refuse_unknown(bool reranks) {
-    for (const auto* name : {"dimension", "send_dimensions", "model_aliases", "chunk_size"})
+    for (const auto* name : {"dimension", "send_dimensions", "model_aliases", "chunk_size", "max_tokens", "query_prefix", "document_prefix", "query_body",
+                             "document_body", "no_truncation_body"})
       if (reranks && from_[name].present()) refuse(std::string(name) + " does not apply to a reranker");
     static constexpr std::string_view known[] = {"name",         "url",        "model",    "dimension",
                                                  "api_key_file", "timeout_ms", "batch_max", "batch_bytes_max",
-                                                 "api_key_header", "send_dimensions", "type", "protocol", "concurrency", "model_aliases", "chunk_size", "extra_body"};
+                                                 "api_key_header", "send_dimensions", "type", "protocol", "concurrency", "model_aliases", "chunk_size", "extra_body",
+                                                 "max_tokens", "query_prefix", "document_prefix", "query_body", "document_body", "no_truncation_body"};
     for (const auto member : from_.as_object())
       if (std::find(std::begin(known), std::end(known), member.key) == std::end(known))
         refuse("unknown member '" + std::string(member.key) + "'");

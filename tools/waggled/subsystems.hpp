@@ -17,6 +17,7 @@
 #include "actors/cluster/vector_repair.hpp"
 #include "actors/cluster/warm_replicas.hpp"
 #include "actors/cluster_backup/cluster_keeper.hpp"
+#include "actors/documents/embedding_jobs.hpp"
 #include "actors/identity/local_identity.hpp"
 #include "actors/metering/metering.hpp"
 #include "actors/sharding/spread_collections.hpp"
@@ -118,6 +119,7 @@ struct tenancy_subsystem {
   std::unique_ptr<tenant_keeper> keeper;
   std::unique_ptr<damage_monitor> damage;
   std::unique_ptr<ended_points> expiry;
+  std::unique_ptr<embedding_jobs> embedding;
   std::unique_ptr<disk_reclaimer> reclaimer;
   std::unique_ptr<scrubber> scrubs;
   std::unique_ptr<history_upkeep> history;

@@ -67,8 +67,9 @@ embedder:
   # The image must contain these models. An empty reranker means none.
   model: Xenova/all-MiniLM-L6-v2
   dimension: 384
-  # Bytes of text that the model reads whole.
+  # Bytes and tokens of text that the model reads whole.
   chunkSize: 900
+  maxTokens: 256
   reranker: cross-encoder/ms-marco-MiniLM-L6-v2
   # Batches that run at once in a pod. Each needs a core.
   threads: 2

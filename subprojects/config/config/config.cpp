@@ -248,6 +248,7 @@ settings config::settings() const {
   s.limits.search_limit_max = size("limits.max_search_limit");
   s.limits.batch_items_max = size("limits.max_batch");
   s.limits.payload_bytes_max = size("limits.max_payload_kb") << 10;
+  s.limits.backlog_chunks_max = size("limits.max_backlog_chunks");
   s.limits.inflight_per_tenant_max = size("limits.max_inflight_per_tenant");
   s.limits.streams_max = size("limits.max_streams");
   s.limits.streams_per_tenant_max = size("limits.max_streams_per_tenant");

@@ -205,6 +205,7 @@ constexpr std::array table{
     key_spec{.path = "limits.max_batch", .kind = integer, .fallback = "10000", .min = 1, .max = 1000000},
     key_spec{.path = "limits.max_payload_kb", .kind = size, .fallback = "1024", .unit = "KiB", .min = 1,
              .max = 1024 * 1024},
+    key_spec{.path = "limits.max_backlog_chunks", .kind = integer, .fallback = "20000", .min = 1, .max = 1000000},
     key_spec{.path = "limits.max_inflight_per_tenant", .kind = integer, .fallback = "256", .min = 1, .max = 1000000},
     key_spec{.path = "limits.max_streams", .kind = integer, .fallback = "4096", .min = 1, .max = 1000000},
     key_spec{.path = "limits.max_streams_per_tenant", .kind = integer, .fallback = "100", .min = 1, .max = 1000000},

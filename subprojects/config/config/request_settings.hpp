@@ -13,6 +13,7 @@ struct limit_settings {
   std::size_t search_limit_max = 0;
   std::size_t batch_items_max = 0;
   std::size_t payload_bytes_max = 0;
+  std::size_t backlog_chunks_max = 0;
   std::size_t inflight_per_tenant_max = 0;
   std::size_t streams_max = 0, streams_per_tenant_max = 0;  ///< answers at a time that are sent while they are made
 };

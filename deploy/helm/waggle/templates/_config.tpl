@@ -67,7 +67,9 @@ backup:
   {{- $url := printf "http://%s-embedder.%s.svc.%s:15020" (include "waggle.name" .) .Release.Namespace .Values.clusterDomain -}}
   {{- $common := dict "api_key_file" "/run/waggle/secrets/embedder-key" "concurrency" (mul 8 (max 1 $embedder.replicas)) "timeout_ms" 30000 -}}
   {{- $embedding := dict "name" $embedder.provider "url" (print $url "/v1/embeddings") "model" (splitList "@" $embedder.model | first)
-    "dimension" (int $embedder.dimension) "chunk_size" (int $embedder.chunkSize) "batch_max" 256 "batch_bytes_max" 32768 -}}
+    "dimension" (int $embedder.dimension) "chunk_size" (int $embedder.chunkSize) "batch_max" 256 "batch_bytes_max" 32768
+    "max_tokens" (int (default 256 $embedder.maxTokens)) "no_truncation_body" (dict "truncate" false)
+    "query_body" (dict "input_type" "query") "document_body" (dict "input_type" "document") -}}
   {{- $providers := list (merge $embedding $common) -}}
   {{- with $embedder.reranker -}}
     {{- $rerank := dict "name" "reranker" "type" "rerank" "url" (print $url "/v1/rerank") "model" (splitList "@" . | first) -}}

@@ -1,0 +1,170 @@
+#include "actors/documents/chunk_payloads.hpp"
+
+#include <algorithm>
+#include <array>
+
+#include "base/text_out.hpp"
+#include "base/work_limit.hpp"
+
+namespace waggle::documents {
+namespace {
+
+json_value parse_payload(json_parser& parser, std::string_view payload) {
+  const auto parsed = parser.parse(payload);
+  return parsed ? *parsed : json_value();
+}
+
+std::string text_in(json_value value) { return value.is_string() ? std::string(value.as_string()) : std::string(); }
+
+std::uint64_t number_in(json_value value) {
+  std::uint64_t number = 0;
+  return value.get_uint64(number) ? number : 0;
+}
+
+std::string metadata_in(json_value payload, bool paged) {
+  std::string metadata;
+  json_writer w(metadata);
+  w.begin_object();
+  for (const auto member : payload.as_object())
+    if (!is_chunk_member(member.key, paged)) w.member_raw(member.key, json_value(member.value).to_text());
+  w.end_object();
+  return metadata;
+}
+
+/// Where the text that has gone by ends.
+struct text_position {
+  std::uint64_t offset = 0, line = 1, page = 1;
+
+  void pass(std::string_view text) {
+    offset += text.size();
+    line += static_cast<std::uint64_t>(std::ranges::count(text, '\n'));
+    page += static_cast<std::uint64_t>(std::ranges::count(text, '\f'));
+  }
+};
+
+void write_manifest(json_writer& w, const pending_manifest& manifest) {
+  w.member("hash", manifest.info.hash).member("source", manifest.info.source).member("chunks", manifest.chunks);
+  w.member("digest", manifest.text_digest).member("paged", manifest.paged).key("kept").begin_array();
+  for (const auto& run : manifest.kept)
+    w.begin_array().value(run.index).value(run.current_index).value(run.count).end_array();
+  w.end_array();
+  if (!manifest.error.empty()) w.member("error", manifest.error);
+}
+
+std::vector<kept_run> runs_in(json_value list) {
+  std::vector<kept_run> runs;
+  if (!list.is_array()) return runs;
+  for (const auto element : list.as_array()) {
+    const json_value run(element);
+    if (!run.is_array() || run.size() != 3) continue;
+    std::vector<std::uint64_t> numbers;
+    for (const auto number : run.as_array()) numbers.push_back(number_in(json_value(number)));
+    runs.push_back({numbers[0], numbers[1], numbers[2]});
+  }
+  return runs;
+}
+
+}  // namespace
+
+stored_chunk::stored_chunk(point stored) : data(std::move(stored)) {
+  thread_local json_parser parser;
+  const auto payload = parse_payload(parser, data.payload);
+  content = text_in(payload["content"]);
+  heading = text_in(payload["heading"]);
+  hash = text_in(payload["chunk_hash"]);
+  index = number_in(payload["chunk_index"]);
+  body = number_in(payload["staged"]["body"]);
+}
+
+chunk_draft stored_chunk::draft() const {
+  return {{content, body, heading}, hash, data.vector.empty() ? nullptr : &data.vector};
+}
+
+bool is_chunk_member(std::string_view name, bool paged) {
+  constexpr std::array<std::string_view, 12> names = {
+      "content",       "parent_id",     "chunk_index",     "heading",         "line",  "offset", "chunk_hash",
+      "overlap_bytes", "document_hash", "document_source", "document_chunks", "staged"};
+  return std::ranges::find(names, name) != names.end() || (paged && name == "page");
+}
+
+bool has_pages(std::span<const chunk_draft> chunks) {
+  return std::ranges::any_of(chunks, [](const auto& one) { return one.content.find('\f') != std::string_view::npos; });
+}
+
+std::string chunk_id(const std::string& document, std::size_t index, std::size_t chunks) {
+  return chunks == 1 ? document : document + "#" + std::to_string(index);
+}
+std::string staged_id(const std::string& document, std::size_t index) {
+  return document + "#0" + std::to_string(index + 1);
+}
+std::string head_id(const std::string& document) { return document + "#00"; }
+std::string_view document_of(std::string_view chunk) { return chunk.substr(0, chunk.find('#')); }
+
+std::vector<std::string> payloads_of(const std::string& document, const version_info& info,
+                                     std::span<const chunk_draft> chunks) {
+  const bool paged = has_pages(chunks);
+  std::vector<std::string> payloads;
+  payloads.reserve(chunks.size());
+  text_position at;
+  for (const auto& chunk : chunks) {
+    work_limit::check();
+    const auto index = payloads.size();
+    auto first_word = at;
+    first_word.pass(chunk.content.substr(0, chunk.content.find_first_not_of(white_space)));
+    auto& payload = payloads.emplace_back();
+    json_writer w(payload);
+    w.begin_object().member("content", chunk.content).member("parent_id", document).member("chunk_index", index);
+    if (!chunk.heading.empty()) w.member("heading", chunk.heading);
+    if (paged) w.member("page", first_word.page);
+    w.member("line", first_word.line).member("offset", at.offset);
+    if (!chunk.hash.empty()) w.member("chunk_hash", chunk.hash);
+    if (index == 0) {
+      w.member("document_hash", info.hash).member("document_chunks", chunks.size());
+      if (!info.source.empty()) w.member("document_source", info.source);
+      if (chunks.size() > 1) w.member("overlap_bytes", 0);  // for the routes that join a text's chunks
+    }
+    if (info.metadata.size() > 2) payload.append(",").append(info.metadata, 1, info.metadata.size() - 2);
+    payload += '}';
+    at.pass(chunk.content);
+  }
+  return payloads;
+}
+
+std::string staged_payload(std::string_view payload, std::uint64_t body, const pending_manifest* manifest) {
+  thread_local json_parser parser;
+  std::string staged;
+  json_writer w(staged);
+  w.begin_object();
+  if (const auto given = parse_payload(parser, payload); given.is_object())
+    for (const auto member : given.as_object())
+      if (member.key != "staged") w.member_raw(member.key, json_value(member.value).to_text());
+  w.key("staged").begin_object().member("body", body);
+  if (manifest != nullptr) write_manifest(w, *manifest);
+  w.end_object().end_object();
+  return staged;
+}
+
+std::optional<pending_manifest> manifest_in(std::string_view payload) {
+  json_parser parser;
+  const auto stored = parse_payload(parser, payload);
+  const auto staged = stored["staged"];
+  if (number_in(staged["chunks"]) == 0) return std::nullopt;
+  const bool paged = staged["paged"].is_bool() && staged["paged"].as_bool();
+  return pending_manifest{{text_in(staged["hash"]), text_in(staged["source"]), metadata_in(stored, paged)},
+                          number_in(staged["chunks"]),
+                          text_in(staged["digest"]),
+                          paged,
+                          runs_in(staged["kept"]),
+                          text_in(staged["error"])};
+}
+
+std::optional<published_version> version_in(std::string_view payload, bool paged) {
+  thread_local json_parser parser;
+  const auto stored = parse_payload(parser, payload);
+  if (!stored["document_hash"].is_string()) return std::nullopt;
+  return published_version{
+      {text_in(stored["document_hash"]), text_in(stored["document_source"]), metadata_in(stored, paged)},
+      number_in(stored["document_chunks"])};
+}
+
+}  // namespace waggle::documents

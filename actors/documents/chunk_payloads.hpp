@@ -1,0 +1,78 @@
+#pragma once
+// The payloads of a document's chunks (docs/internals/formats/documents.md). Pure; any thread.
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/json.hpp"
+#include "storage/text/document_chunks.hpp"
+#include "storage/types.hpp"
+
+namespace waggle::documents {
+
+/// What a version has beside its text.
+struct version_info {
+  std::string hash, source;
+  std::string metadata;  ///< a compact JSON object, or ""
+};
+
+struct chunk_draft : document_chunk {
+  std::string hash = {};                       ///< of what the model gets; "" without a model
+  const std::vector<float>* vector = nullptr;  ///< null: it has yet to be embedded
+};
+
+/// Chunks of the current version that the pending one has too.
+struct kept_run {
+  std::uint64_t index = 0, current_index = 0, count = 0;
+};
+
+/// The rest of a pending version, in the payload of its head.
+struct pending_manifest {
+  version_info info;  ///< its metadata is in the payload itself
+  std::uint64_t chunks = 0;
+  std::string text_digest;
+  bool paged = false;
+  std::vector<kept_run> kept;
+  std::string error;  ///< why it has failed
+};
+
+/// A stored point of a document. Nothing is trusted: a client can edit a payload, or upload one in a backup.
+struct stored_chunk {
+  point data;
+  std::string content, heading, hash;
+  std::uint64_t index = 0, body = 0;
+
+  explicit stored_chunk(point stored);
+  /// It refers to this chunk.
+  chunk_draft draft() const;
+};
+
+/// Whether chunks have a member of this name, so that metadata must not.
+bool is_chunk_member(std::string_view name, bool paged);
+bool has_pages(std::span<const chunk_draft> chunks);
+
+std::string chunk_id(const std::string& document, std::size_t index, std::size_t chunks);
+/// The leading zero keeps it apart from `chunk_id`.
+std::string staged_id(const std::string& document, std::size_t index);
+/// The staged chunk that has the manifest. It waits until the version is published.
+std::string head_id(const std::string& document);
+/// Of any of these three.
+std::string_view document_of(std::string_view chunk);
+
+std::vector<std::string> payloads_of(const std::string& document, const version_info& info,
+                                     std::span<const chunk_draft> chunks);
+/// `payload` with what a staged chunk needs beside it. `manifest`: of the head.
+std::string staged_payload(std::string_view payload, std::uint64_t body, const pending_manifest* manifest);
+std::optional<pending_manifest> manifest_in(std::string_view payload);
+
+struct published_version {
+  version_info info;
+  std::uint64_t chunks = 0;
+};
+/// None unless the payload is that of a document's first chunk.
+std::optional<published_version> version_in(std::string_view payload, bool paged);
+
+}  // namespace waggle::documents

@@ -1,0 +1,207 @@
+// Getting and listing documents, and waiting for them.
+#include <algorithm>
+#include <chrono>
+
+#include "actors/documents/documents.hpp"
+#include "actors/documents/embedding_jobs.hpp"
+#include "actors/documents/version_plans.hpp"
+#include "actors/operations/point_reads.hpp"
+#include "storage/payload/filter_builder.hpp"
+#include "storage/schema/collection_schema.hpp"
+
+namespace waggle::documents {
+namespace {
+
+/// Paces a wait. The store is polled, because the writes may happen on other nodes.
+class poll_timer {
+ public:
+  poll_timer(const call_context& scope, int wait_ms)
+      : until_us_(now_us() + std::int64_t{1000} * std::min(wait_ms, scope.deadline_ms() * 3 / 4)) {}
+
+  /// False once the time is over.
+  boost::asio::awaitable<bool> pause() {
+    constexpr wait_time longest = std::chrono::milliseconds(250);
+    const wait_time left(until_us_ - now_us());
+    if (left.count() <= 0) co_return false;
+    co_await sleep_for(std::min(left, pause_));
+    pause_ = std::min(2 * pause_, longest);
+    co_return true;
+  }
+
+ private:
+  static std::int64_t now_us() { return system_clock().steady_us(); }
+
+  const std::int64_t until_us_;
+  wait_time pause_ = std::chrono::milliseconds(10);
+};
+
+void show_pending(document_summary& summary, pending_manifest manifest) {
+  summary.status = manifest.error.empty() ? document_status::pending : document_status::failed;
+  summary.info = std::move(manifest.info);
+  summary.chunks = manifest.chunks;
+  summary.error = std::move(manifest.error);
+}
+
+void show_published(document_summary& summary, published_version version) {
+  summary.searchable = true;
+  summary.info = std::move(version.info);
+  summary.chunks = version.chunks;
+}
+
+result<whole_document> whole_of(const stored_document& stored) {
+  whole_document whole;
+  whole.id = stored.id;
+  if (auto published = stored.published()) show_published(whole, std::move(*published));
+  if (stored.pending) {
+    show_pending(whole, *stored.pending);
+    whole.chunks_to_embed = waiting_chunks(stored).size();
+    const auto chunks = pending_chunks(stored);
+    if (!chunks.empty()) whole.text.emplace();
+    for (const auto& chunk : chunks) whole.text->append(chunk.content);
+  } else if (whole.searchable) {
+    whole.text.emplace();
+    for (const auto& chunk : stored.current) whole.text->append(chunk.content);
+  } else {
+    return document_not_found(stored.id);
+  }
+  return whole;
+}
+
+/// None: it is still pending, and the caller `waits`.
+result<std::optional<whole_document>> read_whole(const collection_reader& reader, const std::string& id, bool waits) {
+  if (waits) {
+    const auto manifest = read_manifest(reader, id);
+    if (!manifest) return manifest.error();
+    if (*manifest && (*manifest)->error.empty()) return std::optional<whole_document>();
+  }
+  const auto stored = read_document(reader, id);
+  if (!stored) return stored.error();
+  auto whole = whole_of(*stored);
+  if (!whole) return whole.error();
+  return std::optional(std::move(*whole));
+}
+
+/// Merges a page of first chunks with the pending versions in its range. A document is listed at the id of its first
+/// chunk, or at `<id>#0` while it has none.
+class page_merger {
+ public:
+  page_merger(const collection_reader& reader, const std::string& after, const point_page& firsts)
+      : reader_(reader), after_(after), firsts_(firsts) {}
+
+  result<document_page> merge(std::vector<std::string>& unpublished, std::size_t limit) {
+    for (const auto& first : firsts_.points) {
+      auto version = version_in(first.data.payload, false);
+      if (!version) continue;
+      auto& summary = by_position_[first.data.id.str()];
+      summary.id = document_of(first.data.id.str());
+      show_published(summary, std::move(*version));
+    }
+    std::ranges::sort(unpublished);
+    if (auto added = add_unlisted(unpublished, limit); !added) return added.error();
+    document_page page{{}, firsts_.next_cursor};
+    for (auto at = by_position_.begin(); at != by_position_.end(); ++at) {
+      if (page.documents.size() == limit) {
+        page.next = std::prev(at)->first;
+        break;
+      }
+      auto& summary = page.documents.emplace_back(std::move(at->second));
+      if (!std::ranges::binary_search(unpublished, summary.id)) continue;
+      auto manifest = read_manifest(reader_, summary.id);
+      if (!manifest) return manifest.error();
+      if (*manifest) show_pending(summary, std::move(**manifest));
+      if (!*manifest && !summary.searchable) summary.status = document_status::pending;  // until a moment ago
+    }
+    return page;
+  }
+
+ private:
+  /// No more than tell that the page is full.
+  result<void> add_unlisted(const std::vector<std::string>& ids, std::size_t limit) {
+    std::vector<std::string> positions;
+    for (const auto& id : ids) {
+      auto position = id + "#0";
+      const bool in_range = position > after_ && (firsts_.next_cursor.empty() || position <= firsts_.next_cursor);
+      if (in_range && !by_position_.contains(position) && !by_position_.contains(id))
+        positions.push_back(std::move(position));
+    }
+    std::ranges::sort(positions);
+    std::size_t added = 0;
+    for (auto at = positions.begin(); at != positions.end() && added <= limit; ++at) {
+      const std::string id(document_of(*at));
+      // A version of one chunk was listed at the document's own id.
+      const auto listed = id <= after_ ? is_published_whole(id) : false;
+      if (!listed) return listed.error();
+      if (*listed) continue;
+      by_position_[*at].id = id;
+      ++added;
+    }
+    return {};
+  }
+
+  result<bool> is_published_whole(const std::string& id) const {
+    bool is_document = false;
+    const auto look = [&is_document](const std::string& /*id*/, std::optional<point_record>& found) {
+      is_document = found && version_in(found->data.payload, false);
+      return true;
+    };
+    if (const auto read = reader_.get_each({&id, 1}, look, false); !read) return read.error();
+    return is_document;
+  }
+
+  const collection_reader& reader_;
+  const std::string& after_;
+  const point_page& firsts_;
+  std::map<std::string, document_summary> by_position_;
+};
+
+}  // namespace
+
+reply<whole_document> get_document(ops::context& c, const std::string& collection, const std::string& id, int wait_ms) {
+  poll_timer timer(c.scope, wait_ms);
+  for (bool waits = wait_ms > 0;;) {
+    const auto reader = co_await c.db.open(c.scope, collection, false);
+    if (!reader) co_return reader.error();
+    auto reading = c.db.read_disk(c.scope, [&] { return read_whole(**reader, id, waits); });
+    auto whole = co_await std::move(reading);
+    if (!whole) co_return whole.error();
+    if (*whole) co_return std::move(**whole);
+    waits = co_await timer.pause();
+  }
+}
+
+reply<document_page> list_documents(ops::context& c, const embedding_jobs& jobs, const collection_reader& with_views,
+                                    const std::string& after, std::size_t limit) {
+  constexpr std::size_t page_bytes = std::size_t{16} << 20;
+  const auto schema = with_views.schema();
+  auto built = filter_builder(schema->filters())
+                   .match("chunk_index", std::int64_t{0})
+                   .must_not()
+                   .is_empty("document_hash")
+                   .build();
+  if (!built) co_return built.error();
+  const std::optional<filter> first_chunks(std::move(*built));
+  // In this order, a document that is published meanwhile is in one of the two.
+  auto reading = c.db.read_disk(c.scope, [&with_views] { return unpublished_documents(with_views); });
+  auto unpublished = co_await std::move(reading);
+  if (!unpublished) co_return unpublished.error();
+  co_await jobs.await_searchable(with_views.record().owner);
+  const auto firsts = co_await ops::list_points(c, with_views, first_chunks, limit, 0, after, page_bytes, false);
+  if (!firsts) co_return firsts.error();
+  auto merging =
+      c.db.read_disk(c.scope, [&] { return page_merger(with_views, after, *firsts).merge(*unpublished, limit); });
+  co_return co_await std::move(merging);
+}
+
+reply<backlog> await_backlog(ops::context& c, const std::string& collection, std::uint64_t chunks_max, int wait_ms) {
+  poll_timer timer(c.scope, wait_ms);
+  while (true) {
+    const auto reader = co_await c.db.open(c.scope, collection, false);
+    if (!reader) co_return reader.error();
+    auto reading = c.db.read_disk(c.scope, [&reader] { return read_backlog(**reader); });
+    auto waiting = co_await std::move(reading);
+    if (!waiting || waiting->chunks <= chunks_max) co_return waiting;
+    if (const bool goes_on = co_await timer.pause(); !goes_on) co_return waiting;
+  }
+}
+
+}  // namespace waggle::documents

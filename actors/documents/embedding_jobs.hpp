@@ -1,0 +1,71 @@
+#pragma once
+// Runs a job for each tenant that this node leads and that has chunks waiting for a model (ADR 0113). The chunks are
+// the job's only record. Owned by the node; any thread.
+#include <functional>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "actors/documents/step_marks.hpp"
+#include "actors/jobs/job_runner.hpp"
+#include "storage/apply/collection_record.hpp"
+
+namespace waggle {
+
+class database;
+class group_set;
+class tenant_context;
+class tenant_grants;
+struct node_services;
+
+class embedding_jobs {
+ public:
+  struct parts {
+    node_services& node;
+    const group_set& groups;
+    database& db;
+    const tenant_grants& grants;
+    job_supervisor& jobs;
+    std::function<bool(const tenant_id&)> may_embed;  ///< not while it is suspended, erased or restored
+  };
+  explicit embedding_jobs(parts with) : with_(std::move(with)) {}
+
+  void start();
+  /// The tenant has a backlog.
+  void wake(const tenant_id& tenant);
+  /// Why the collection's last round on this node has failed; "" if it has not.
+  std::string stall_of(const tenant_id& tenant, collection_id collection) const;
+  /// Ends when searches see all that the tenant's job has stored so far.
+  boost::asio::awaitable<void> await_searchable(tenant_id tenant) const;
+
+ private:
+  using tenants = std::vector<tenant_id>;
+  /// Those with work that no job has been started for.
+  boost::asio::awaitable<tenants> scan();
+  /// Those that have changed since they were last looked at. Blocking, as the next two.
+  result<tenants> find_changed();
+  result<void> refresh_candidates();
+  /// Its collections that may have a backlog. For a distributed one only its shards know.
+  result<std::vector<collection_record>> find_backlogs(const tenant_context& who) const;
+  boost::asio::awaitable<result<void>> run(durable_job& job);
+  /// False if it has left work.
+  boost::asio::awaitable<bool> work_off(durable_job& job, documents::step_marks& marks);
+  bool may_work(const tenant_id& tenant) const;
+  void look_again(const tenant_id& tenant);
+  void note_round(const tenant_id& tenant, collection_id collection, const failure* why);
+
+  const parts with_;
+  mutable std::mutex lock_;
+  /// Tenants that may have staged chunks, with a sum of their usage when they were last looked at.
+  std::map<tenant_id, std::optional<std::uint64_t>> candidates_;
+  std::map<tenant_id, std::map<collection_id, std::string>> stalls_;
+  std::map<tenant_id, std::shared_ptr<const documents::step_marks>> marks_;  ///< of the running jobs
+  // Only the scan uses these.
+  std::uint64_t news_ = 0;
+  std::optional<std::int64_t> refreshed_us_;
+};
+
+}  // namespace waggle

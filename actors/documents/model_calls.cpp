@@ -1,0 +1,160 @@
+#include "actors/documents/model_calls.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <numeric>
+
+#include "actors/runtime/lanes.hpp"
+
+namespace waggle::documents {
+namespace {
+
+/// A crash loses about so much of the model's work.
+constexpr std::int64_t round_us = 4'000'000;
+constexpr std::size_t round_texts_min = 64, round_texts_max = 2048;
+
+std::int64_t steady_now() { return system_clock().steady_us(); }
+
+/// Near the middle, between words if it can. 0 if the text is too short to be worth it.
+std::size_t middle_of(std::string_view text) {
+  constexpr std::size_t bytes_min = 32;
+  if (text.size() < bytes_min) return 0;
+  auto at = text.find_last_of(white_space, text.size() / 2);
+  if (at != std::string_view::npos && at > text.size() / 4) return at;
+  for (at = text.size() / 2; (static_cast<unsigned char>(text[at]) & 0xC0U) == 0x80;) --at;
+  return at;
+}
+
+float length_of(const std::vector<float>& v) {
+  return std::sqrt(std::inner_product(v.begin(), v.end(), v.begin(), 0.0F));
+}
+
+/// As long as the two are on average.
+std::vector<float> mean_of(const std::vector<float>& a, const std::vector<float>& b) {
+  std::vector<float> mean(a.size());
+  std::ranges::transform(a, b, mean.begin(), [](float x, float y) { return std::midpoint(x, y); });
+  const auto scale = std::midpoint(length_of(a), length_of(b)) / length_of(mean);
+  if (!std::isfinite(scale)) return a;
+  for (auto& x : mean) x *= scale;
+  return mean;
+}
+
+}  // namespace
+
+struct model_calls::round {
+  const model& by;
+  const waiting_texts& waiting;
+  model_results& results;
+  embedder::call_plan plan;
+  std::int64_t began_us = steady_now();
+  std::size_t next = 0;
+  std::int64_t slowest_ms = 0;
+  bool takes_any_text = false;
+  std::optional<failure> failed = {};
+};
+
+database::reply<void> model_calls::embed(const model& by, const waiting_texts& waiting, model_results& results) {
+  round now{by, waiting, results, db_.providers().plan(by.provider, {})};
+  const auto lane = [this, &now] { return run_lane(now); };
+  co_await run_lanes(lanes_, lane);
+  adapt(now);
+  if (now.failed) co_return *now.failed;
+  co_return result<void>();
+}
+
+/// At a provider that only queues calls, more of them take longer each, and must stay below the timeout.
+void model_calls::adapt(const round& done) {
+  const auto limit_ms = std::min<std::int64_t>(done.plan.timeout_ms / 3, round_us / 1000);
+  // The other half is left to searches.
+  const auto lanes_max = std::max<std::size_t>(done.plan.concurrency / 2, 1);
+  if (done.failed || done.slowest_ms > limit_ms * 3 / 2) {
+    if (lanes_ == 1) texts_per_call_ = std::max<std::size_t>(texts_per_call_ / 2, 1);
+    lanes_ = std::max<std::size_t>(lanes_ / 2, 1);
+  } else if (done.slowest_ms < limit_ms / 2) {
+    const auto offered = std::span(done.waiting.texts).first(std::min(texts_per_call_, done.waiting.texts.size()));
+    const bool calls_are_full = db_.providers().plan(done.by.provider, offered).batches.size() > 1;
+    if (calls_are_full) lanes_ = std::min(2 * lanes_, lanes_max);
+    if (!calls_are_full) texts_per_call_ = std::min(4 * texts_per_call_, round_texts_max);
+  }
+  appetite_ = std::clamp(2 * done.next, round_texts_min, round_texts_max);
+}
+
+boost::asio::awaitable<void> model_calls::run_lane(round& now) {
+  const std::span texts(now.waiting.texts);
+  while (now.next < texts.size() && !now.failed && !stop_ && steady_now() - now.began_us < round_us) {
+    const auto offered = texts.subspan(now.next, std::min(texts_per_call_, texts.size() - now.next));
+    const auto count = db_.providers().plan(now.by.provider, offered).batches.front().size();
+    const auto first = std::exchange(now.next, now.next + count);
+    const auto done = co_await embed_batch(now, first, count);
+    if (!done && !now.failed) now.failed = done.error();
+  }
+}
+
+database::reply<embedder::vectors> model_calls::call(round& now, std::span<const std::string> texts) {
+  if (stop_) co_return failure(ec::shutting_down);
+  constexpr std::int64_t turn_ms = 60'000;  // behind other tenants' calls
+  const auto began_us = steady_now();
+  call_context scope(who_, began_us + 1000 * (now.plan.timeout_ms + turn_ms));
+  auto vectors = co_await db_.embed_remotely(scope, now.by.provider, texts, now.by.use, false);
+  now.slowest_ms = std::max(now.slowest_ms, (steady_now() - began_us) / 1000);
+  if (vectors) now.takes_any_text = true;
+  co_return vectors;
+}
+
+database::reply<void> model_calls::embed_batch(round& now, std::size_t first, std::size_t count) {
+  const auto texts = std::span(now.waiting.texts).subspan(first, count);
+  auto vectors = co_await call(now, texts);
+  if (vectors) {
+    for (std::size_t i = 0; i < count; ++i)
+      now.results.vectors[now.waiting.hashes[first + i]] = {std::move((*vectors)[i]), texts[i].size()};
+    co_return result<void>();
+  }
+  if (!is_provider_rejection(vectors.error())) co_return vectors.error();
+  if (!now.takes_any_text) {
+    // A provider that refuses everything is misconfigured, which is no document's fault.
+    const std::vector<std::string> harmless(1, "test");
+    const auto tried = co_await call(now, harmless);
+    if (!tried && !is_provider_rejection(tried.error())) co_return tried.error();
+    if (!tried)
+      co_return failure(ec::not_ready,
+                        "Embedding provider '" + now.by.provider +
+                            "' rejects every text; check its settings. The node's log has its explanation");
+  }
+  if (count > 1) {
+    if (const auto done = co_await embed_batch(now, first, count / 2); !done) co_return done;
+    co_return co_await embed_batch(now, first + count / 2, count - count / 2);
+  }
+  constexpr int splits_max = 4;
+  auto mean = co_await embed_in_parts(now, texts.front(), splits_max);
+  if (!mean) co_return mean.error();
+  if (*mean)
+    now.results.vectors[now.waiting.hashes[first]] = {std::move(**mean), texts.front().size()};
+  else
+    now.results.refused.insert(now.waiting.hashes[first]);
+  co_return result<void>();
+}
+
+database::reply<std::optional<std::vector<float>>> model_calls::embed_in_parts(round& now, std::string text,
+                                                                               int splits_left) {
+  using found = std::optional<std::vector<float>>;
+  const auto middle = splits_left > 0 ? middle_of(text) : 0;
+  if (middle == 0) co_return found();
+  std::vector<std::string> halves;
+  halves.emplace_back(trim_space(std::string_view(text).substr(0, middle)));
+  halves.emplace_back(trim_space(std::string_view(text).substr(middle)));
+  embedder::vectors parts;
+  for (const auto& half : halves) {
+    auto whole = co_await call(now, std::span(&half, 1));
+    if (whole) {
+      parts.push_back(std::move(whole->front()));
+      continue;
+    }
+    if (!is_provider_rejection(whole.error())) co_return whole.error();
+    auto mean = co_await embed_in_parts(now, half, splits_left - 1);
+    if (!mean || !*mean) co_return mean;
+    parts.push_back(std::move(**mean));
+  }
+  co_return found(mean_of(parts.front(), parts.back()));
+}
+
+}  // namespace waggle::documents

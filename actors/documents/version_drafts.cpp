@@ -1,0 +1,96 @@
+#include "actors/documents/version_drafts.hpp"
+
+#include <algorithm>
+
+#include "actors/operations/text_chunks.hpp"
+#include "base/checksum.hpp"
+#include "base/crypto.hpp"
+#include "base/limits.hpp"
+#include "storage/schema/collection_schema.hpp"
+#include "storage/text/embedding.hpp"
+#include "storage/text/token_estimate.hpp"
+
+namespace waggle::documents {
+namespace {
+
+constexpr std::size_t chunk_overhead_bytes = 256;
+
+chunk_limits limits_for(const embedder& providers, const std::string& provider, const std::string& prefix) {
+  constexpr std::size_t special_tokens = 2;
+  const auto stated_bytes = providers.chunk_size(provider);
+  const auto bytes = stated_bytes != 0 ? stated_bytes : ops::text_options().chunk_size;
+  if (!providers.is_remote(provider)) return {bytes, bytes};
+  // A chunk size allows about 3.5 bytes for each of the model's tokens.
+  const auto stated_tokens = providers.max_tokens(provider);
+  const auto tokens = stated_tokens != 0 ? stated_tokens : bytes * 2 / 7;
+  return {bytes, tokens - std::min(tokens, special_tokens + estimate_tokens(prefix))};
+}
+
+result<void> check_metadata(const std::string& metadata, bool paged) {
+  json_parser parser;
+  const auto parsed = parser.parse(metadata.empty() ? "{}" : metadata);
+  if (!parsed) return parsed.error();
+  for (const auto member : parsed->as_object())
+    if (is_chunk_member(member.key, paged))
+      return failure::validation("metadata." + std::string(member.key),
+                                 "is a member of each chunk's payload; rename it");
+  return {};
+}
+
+}  // namespace
+
+version_drafter::version_drafter(const ops::context& c, const collection_record& collection)
+    : dimension_(collection.config.dimension),
+      has_model_(c.db.providers().is_remote(collection.config.embedding_provider)) {
+  const auto schema = collection.schema();
+  const auto& provider = collection.config.embedding_provider;
+  const auto& roles = schema->roles();
+  for (const auto* part : {&provider, &schema->embedding_model(), &roles.document_prefix})
+    model_.append(std::to_string(part->size())).append(":").append(*part);
+  model_ += roles.has_members ? '1' : '0';
+  limits_ = limits_for(c.db.providers(), provider, roles.document_prefix);
+}
+
+std::size_t version_drafter::estimate_bytes(const document_input& input) const {
+  const auto chunks = 2 * input.text.size() / limits_.bytes + 1;
+  return input.text.size() + chunks * (input.info.metadata.size() + dimension_ * sizeof(float) + chunk_overhead_bytes);
+}
+
+std::string version_drafter::hash_of(const document_chunk& chunk) const {
+  constexpr std::size_t hash_bytes = 12;
+  const auto digest = sha256(model_ + chunk.model_input());
+  return base64url_encode(std::string(digest.begin(), digest.begin() + hash_bytes));
+}
+
+result<new_version> version_drafter::draft(const document_input& input, const stored_document& stored) {
+  std::vector<std::string_view> earlier;
+  // The pending version is the more like this one. Cutting alike also makes a repeated put change nothing.
+  for (const auto& chunk : pending_chunks(stored)) earlier.push_back(chunk.content);
+  if (earlier.empty() && stored.published())
+    for (const auto& chunk : stored.current) earlier.emplace_back(chunk.content);
+  auto cut = cut_document(input.text, input.syntax, limits_, earlier);
+  if (cut.empty()) return failure::validation("text", "must have more than white space");
+  const auto each =
+      input.info.metadata.size() + 2 * input.id.size() + dimension_ * sizeof(float) + chunk_overhead_bytes;
+  if (input.text.size() + cut.size() * each > limits::log_entry_bytes_max * 3 / 4)
+    return failure(ec::payload_too_large, "Its " + std::to_string(cut.size()) +
+                                              " chunks, each with a vector and the metadata, exceed 192 MiB; split it");
+  new_version version{input.info, {}};
+  version.chunks.reserve(cut.size());
+  for (auto& one : cut) {
+    work_limit::check();
+    auto& chunk = version.chunks.emplace_back(chunk_draft{std::move(one)});
+    if (has_model_) {
+      chunk.hash = hash_of(chunk);
+    } else {
+      chunk.vector = &word_hashes_.emplace_back(dimension_);
+      bm25_embedding(chunk.model_input(), word_hashes_.back());
+    }
+  }
+  if (auto valid = check_metadata(input.info.metadata, has_pages(version.chunks)); !valid) return valid.error();
+  reuse_vectors(version.chunks, stored.current);
+  reuse_vectors(version.chunks, stored.staged);
+  return version;
+}
+
+}  // namespace waggle::documents

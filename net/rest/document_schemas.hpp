@@ -1,0 +1,43 @@
+#pragma once
+// The schemas of the routes for documents. Immutable; any thread.
+#include <algorithm>
+#include <span>
+#include <vector>
+
+#include "net/rest/route_schemas.hpp"
+
+namespace waggle::rest {
+
+inline std::vector<named_schema> with_document_schemas(std::span<const named_schema> others) {
+  std::vector<named_schema> all{
+      {"NewDocument",
+       "only {id?: Id, text: string, metadata?: object | null, source?: string, hash?: string, syntax?: TextSyntax}"},
+      {"TextSyntax", R"("markdown" | "plain")"},
+      {"DocumentPut", R"({id: string, status: "ready" | "pending" | "rejected", changed: boolean, chunks: integer, )"
+                      "chunks_to_embed: integer, error?: string, code?: string}"},
+      {"Document",
+       R"({id: string, status: "ready" | "pending" | "failed", searchable: boolean, hash: string, source?: string, )"
+       "chunks: integer, error?: string, chunks_to_embed?: integer, metadata?: object, text?: string}"},
+      {"Backlog", "{documents: integer, chunks: integer, failed: integer, chunks_max: integer, stalled?: string}"},
+  };
+  all.insert(all.begin(), others.begin(), others.end());
+  return all;
+}
+
+/// They stand before the routes of single vectors.
+inline std::vector<route_schema> with_document_routes(std::span<const route_schema> others) {
+  const std::initializer_list<route_schema> own{
+      {"POST /collections/{name}/documents", "{documents: [DocumentPut]}", "only {documents: [NewDocument]}", ""},
+      {"GET /collections/{name}/documents", "{documents: [Document], next_cursor?: string}", "",
+       "limit?: integer, cursor?: string, source?: string, status?: string"},
+      {"PUT /collections/{name}/documents/{id}", "DocumentPut", "NewDocument", ""},
+      {"GET /collections/{name}/documents/{id}", "Document", "", "with_text?: boolean, wait_ms?: integer"},
+      {"DELETE /collections/{name}/documents/{id}", "{id: string, deleted: boolean}", "", ""},
+      {"GET /collections/{name}/backlog", "Backlog", "", "wait_ms?: integer, until_chunks?: integer"},
+  };
+  std::vector<route_schema> all(others.begin(), others.end());
+  all.insert(std::ranges::find(all, std::string_view("GET /collections/{name}/vectors"), &route_schema::route), own);
+  return all;
+}
+
+}  // namespace waggle::rest

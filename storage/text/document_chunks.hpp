@@ -1,0 +1,34 @@
+#pragma once
+// Cuts a document at pages and headings, and then at paragraphs, sentences, lines and words (ADR 0113). Pure; any
+// thread.
+#include <cstddef>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "storage/text/document_sections.hpp"
+
+namespace waggle {
+
+/// Of what a model gets for one chunk.
+struct chunk_limits {
+  std::size_t bytes = 0;
+  std::size_t tokens = 0;  ///< by `estimate_tokens`
+};
+
+struct document_chunk {
+  std::string_view content;
+  std::size_t body = 0;  ///< where the text for the model begins in `content`: behind front matter and headings
+  std::string heading;   ///< such as "Hives > Winter"
+
+  std::string model_input() const;
+};
+
+/// The contents are views that make up `text`, in order. None if it is all white space.
+/// `earlier`: the contents of the previous version's chunks, in order. Those that the text still has are cut alike, so
+/// an edit changes only the chunks that it touches.
+std::vector<document_chunk> cut_document(std::string_view text, text_syntax syntax, chunk_limits limits,
+                                         std::span<const std::string_view> earlier = {});
+
+}  // namespace waggle

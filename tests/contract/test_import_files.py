@@ -45,8 +45,8 @@ def test_other_formats_are_named(importer):
     assert "compressed with xz" in importer.refusal("r.jsonl.xz", b"\xfd7zXZ\0\0", code=2)
     sheet = io.BytesIO()
     with zipfile.ZipFile(sheet, "w") as archive:
-        archive.writestr("xl/workbook.xml", "<workbook/>")
-    assert "save a spreadsheet as CSV" in importer.refusal("r.xlsx", sheet.getvalue())
+        archive.writestr("content.xml", "<document-content/>")
+    assert "save a spreadsheet as CSV" in importer.refusal("r.ods", sheet.getvalue())
     assert "for delimited text" in importer.refusal("r.jsonl", LINES[0], "--delimiter", ";", code=2)
 
 
@@ -69,7 +69,8 @@ def hive(importer):
 @pytest.mark.parametrize("sources", [["hive"], ["./hive/"], ["{}/hive"], ["hive/**/*"], ["hive/*.*", "hive/deep"]])
 def test_a_folder_of_documents(hive, sources):
     said = hive.run(*(source.format(hive.folder) for source in sources))
-    assert hive.payloads() == {name: {"content": text, "file_path": name} for name, text in DOCUMENTS.items()}
+    stored = {name: (payload["content"], payload["file_path"]) for name, payload in hive.payloads().items()}
+    assert stored == {name: (text, name) for name, text in DOCUMENTS.items()}
     assert "left out: 1 file of other formats ('hive/logo.png')" in said
     assert "hive/empty.md: the document is empty" in said
 

@@ -17,7 +17,7 @@ from ports import free_port
 
 # The embeddings guide needs an external endpoint; tests/contract/test_embeddings.py covers its requests.
 GUIDES = ["import", "search", "languages", "clients", "qdrant", "qdrant-queries", "qdrant-snapshots", "graphql", "mcp"]
-GUIDES += ["vectorizer", "graph-import", "qdrant-documents"]
+GUIDES += ["vectorizer", "graph-import", "qdrant-documents", "documents"]
 
 
 def examples(page):
@@ -31,7 +31,7 @@ def examples(page):
 
 def needs_the_model(commands):
     """test_semantic_sample.py runs these. Here `up` starts no embedder, which would download its models."""
-    return "/collections/dictionary" in commands
+    return any(name in commands for name in ("/collections/dictionary", "/collections/manual", "--collection manual"))
 
 
 def abridges(shown, actual):

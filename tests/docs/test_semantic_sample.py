@@ -9,6 +9,7 @@ import pytest
 from client import Client
 from embedder_service import wait_for
 from manual import block
+from node import REPOSITORY
 from test_manual_commands import Terminal, abridges, examples, needs_the_model, write_small_sample
 
 pytestmark = [pytest.mark.full, pytest.mark.timeout(3600)]
@@ -22,6 +23,7 @@ class Reader(Terminal):
     def __init__(self, directory):
         super().__init__(directory)
         self.environment = {**os.environ, **self.environment, "HOME": os.path.expanduser("~")}
+        (directory / "docs").symlink_to(REPOSITORY / "docs")
         self.client = Client(self.port, timeout=300)
 
     def embedder(self, what):

@@ -116,6 +116,10 @@ CLI::App* add_import_command(CLI::App& app, import_options& options) {
   c->add_option("--connections", options.connections, "Number of concurrent requests (default 2)")
       ->check(CLI::Range(1, 64));
   c->add_option("--retries", options.retries, "Maximum retries per request (default 10)")->check(CLI::Range(0, 1000));
+  c->add_flag("--sync", options.sync, "Also remove the documents of these folders whose files are gone");
+  c->add_option("--source", options.source_name, "Name that stands for the folder's path, so that the folder can move");
+  c->add_flag("--no-wait", options.no_wait, "Return when the documents are stored, before they are embedded");
+  c->add_option("--sheet", options.reader.sheet, "Sheet of an xlsx file to read as a table (default: the only one)");
   c->add_flag("--resume", options.resume, "Continue an interrupted import of these files");
   c->add_option("--rejects", options.rejects_file, "Write rejected records and the reasons to this file")
       ->type_name("FILE");

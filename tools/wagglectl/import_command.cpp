@@ -3,6 +3,7 @@
 
 #include "base/text_out.hpp"
 #include "tools/wagglectl/commands.hpp"
+#include "tools/wagglectl/documents/document_import.hpp"
 #include "tools/wagglectl/import/importer.hpp"
 
 namespace waggle::ctl {
@@ -23,15 +24,27 @@ void print_json(std::ostream& out, const import_options& options, const import_r
     w.member("line", r.position).member("reason", r.reason).end_object();
   }
   w.end_array().member("warnings", report.warnings);
+  if (const auto& documents = report.documents) {
+    w.key("documents").begin_object().member("added", documents->added).member("changed", documents->changed);
+    w.member("unchanged", documents->unchanged).member("removed", documents->removed);
+    w.member("chunks_to_embed", documents->chunks_to_embed).end_object();
+  }
   write_summary(w.key("layout"), report.summary);
   w.end_object();
   out << text << '\n';
 }
+
+outcome<import_report> import_sources(command_context& context, const import_options& options, const retry_policy& policy) {
+  auto documents = import_documents(context, options, policy);
+  if (!documents) return documents.error();
+  if (*documents) return std::move(**documents);
+  importer run(context.io, context.where, context.client, options, policy, !context.json());
+  return context.global.dry_run ? run.check_only() : run.run();
+}
 }  // namespace
 
 outcome<exit_code> run_import(command_context& context, const import_options& options, const retry_policy& policy) {
-  importer run(context.io, context.where, context.client, options, policy, !context.json());
-  auto report = context.global.dry_run ? run.check_only() : run.run();
+  auto report = import_sources(context, options, policy);
   if (!report) return report.error();
   const auto& counts = report->counts;
   const auto ms = static_cast<std::uint64_t>(std::max<std::int64_t>(report->duration_ms, 1));
@@ -50,6 +63,13 @@ outcome<exit_code> run_import(command_context& context, const import_options& op
     if (counts.retries) out << ", " << counts.retries << " retries";
     if (report->resumed_at) out << "; " << report->resumed_at << " were done before";
     out << '\n';
+    if (const auto& documents = report->documents) {
+      out << "documents: " << documents->added << " added, " << documents->changed << " changed, " << documents->unchanged
+          << " unchanged, " << documents->removed << " removed";
+      if (documents->chunks_to_embed)
+        out << "; " << documents->chunks_to_embed << (options.no_wait ? " chunks to embed" : " chunks embedded");
+      out << '\n';
+    }
     if (report->stopped_at_limit)
       context.io.err << "stopped at --limit; the same command with --resume continues from there\n";
     for (const auto& r : report->samples)

@@ -22,7 +22,7 @@ import_files_lib = static_library('wagglectl_import_files',
   custom_target(kwargs: core_unit, output: 'import_files.unity.cpp', input: [
     'import/decompression.cpp', 'import/export_manifest.cpp', 'import/hdf5_file.cpp', 'import/npz_file.cpp',
     'import/opened_source.cpp', 'import/overwrite_guard.cpp', 'import/parquet_rows.cpp', 'import/source_chain.cpp', 'import/source_list.cpp',
-    'import/source_stream.cpp']),
+    'import/source_stream.cpp', 'import/child_process.cpp', 'import/extractor.cpp']),
   override_options: cold_code, include_directories: root_inc, dependencies: import_file_deps)
 import_files_dep = declare_dependency(link_with: import_files_lib, dependencies: import_readers_dep)
 # The graph commands. Only they need Cypher's temporal types and a line editor.
@@ -50,7 +50,10 @@ wagglectl_lib = static_library('wagglectl',
   custom_target(kwargs: core_unit, output: 'import.unity.cpp', input: [
     'import/batch.cpp', 'import/batch_sender.cpp', 'import/import_ledger.cpp', 'import/import_state.cpp',
     'import/import_summary.cpp', 'import/importer.cpp', 'import/interruption.cpp', 'import/target_collection.cpp',
-    'import_command.cpp']),
+    'import/collection_checks.cpp', 'import_command.cpp']),
+  custom_target(kwargs: core_unit, output: 'documents.unity.cpp', input: [
+    'documents/document_client.cpp', 'documents/document_files.cpp', 'documents/document_import.cpp',
+    'documents/document_progress.cpp', 'documents/document_run.cpp', 'documents/front_matter.cpp']),
   custom_target(kwargs: core_unit, output: 'commands.unity.cpp', input: [
     'api.cpp', 'audit.cpp', 'backup_drill.cpp', 'backup_transfer.cpp', 'backup_work.cpp', 'collections.cpp',
     'console.cpp', 'disk_probe.cpp', 'doctor.cpp', 'doctor_judge.cpp', 'endpoint.cpp', 'doctor_hub.cpp', 'hub_connection.cpp', 'hub_keys.cpp',
@@ -58,7 +61,7 @@ wagglectl_lib = static_library('wagglectl',
     'compact.cpp', 'scrub.cpp', 'tenants.cpp', 'usage.cpp', 'doctor_damage.cpp', 'doctor_security.cpp']),
   override_options: cold_code, cpp_args: version_arg, link_with: graph_commands_lib,
   include_directories: root_inc,
-  dependencies: [import_files_dep, apply_dep, audit_chain_dep, base_dep, boost_dep, hub_cores_dep, config_dep, net_http_dep, openssl_dep, peer_files_dep, cli11_dep, threads_dep])
+  dependencies: [import_files_dep, apply_dep, audit_chain_dep, base_dep, boost_dep, hub_cores_dep, config_dep, net_http_dep, openssl_dep, peer_files_dep, cli11_dep, yaml_dep, threads_dep])
 wagglectl_dep = declare_dependency(link_with: wagglectl_lib, include_directories: root_inc,
   dependencies: [import_files_dep, apply_dep, audit_chain_dep, base_dep, boost_dep, hub_cores_dep, config_dep, net_http_dep, openssl_dep, peer_files_dep, threads_dep])
 wagglectl_exe = executable('wagglectl', 'main.cpp', dependencies: wagglectl_dep, include_directories: root_inc,

@@ -136,6 +136,9 @@ struct import_options {
   bool allow_rejects = false;
   std::string rejects_file;
   std::uint64_t limit = 0;  ///< records of this run; 0 = all
+  bool sync = false;
+  bool no_wait = false;
+  std::string source_name;  ///< stands for the folder's path in its documents' `source`
 };
 
 }  // namespace waggle::ctl

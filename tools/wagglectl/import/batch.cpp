@@ -51,6 +51,23 @@ std::string derive_request_id(std::string_view run_id, std::uint64_t index, std:
   return format_uuid(id);
 }
 
+import_batch slice_of(const import_batch& batch, std::size_t first, std::size_t last) {
+  import_batch out;
+  out.what = batch.what;
+  out.body = batch.body.substr(0, batch.offsets.front());
+  for (auto i = first; i < last; ++i) {
+    const auto end = i + 1 < batch.offsets.size() ? batch.offsets[i + 1] - 1 : batch.body.size() - 2;
+    if (i > first) out.body += ',';
+    out.offsets.push_back(out.body.size());
+    out.body.append(batch.body, batch.offsets[i], end - batch.offsets[i]);
+    out.positions.push_back(batch.positions[i]);
+    out.files.push_back(batch.files[i]);
+  }
+  out.body += "]}";
+  out.request_id = derive_request_id(batch.request_id, first, out.body);
+  return out;
+}
+
 bool batch_builder::fits(const import_record& r) const { return empty() || (!full() && batch_.what == kind_of(r)); }
 
 void batch_builder::add(const import_record& r) {
@@ -63,6 +80,7 @@ void batch_builder::add(const import_record& r) {
   } else {
     body += ',';
   }
+  batch_.offsets.push_back(body.size());
   body += "{\"id\":";
   if (r.integer_id)
     body += r.id;
@@ -79,6 +97,7 @@ void batch_builder::add(const import_record& r) {
       append_payload(body, r, with_text);
     }
   } else {
+    batch_.text_bytes += r.text.size();
     body += ",\"text\":";
     append_json_string(body, r.text);
     if (!r.payload.empty()) {

@@ -20,11 +20,13 @@ struct import_batch {
   std::string request_id;                ///< UUID; the same for the same run, index and body
   std::vector<std::uint64_t> positions;  ///< of each item, for naming what the node rejects
   std::vector<std::uint32_t> files;      ///< of each item
+  std::vector<std::size_t> offsets;      ///< of each item in the body
   std::uint64_t rejected_before = 0;     ///< records of this stretch that the reader rejected
   std::uint64_t end_offset = 0;          ///< where the source continues after this batch
   std::uint64_t end_consumed = 0;
   std::uint32_t end_file = 0;
   std::uint64_t done_bytes = 0;  ///< of all files, for the progress bar
+  std::size_t text_bytes = 0;    ///< what the node has to embed
 };
 
 class batch_builder {
@@ -38,7 +40,11 @@ class batch_builder {
   /// False when `r` does not fit the open batch (another kind, or full): take() it first.
   bool fits(const import_record& r) const;
   void add(const import_record& r);
-  bool full() const { return batch_.positions.size() >= records_max_ || batch_.body.size() >= batch_body_bytes_max; }
+  bool full() const {
+    return batch_.positions.size() >= records_max_ || batch_.body.size() >= batch_body_bytes_max ||
+           batch_.text_bytes >= text_bytes_max_;
+  }
+  void limit_text_bytes(std::size_t bytes) { text_bytes_max_ = bytes; }
   bool empty() const { return batch_.positions.empty(); }
   void count_reject() { ++rejected_; }
   /// Closes the open batch. `offset` and `consumed` say where the source continues behind its last record. An empty
@@ -51,8 +57,12 @@ class batch_builder {
   std::uint32_t records_max_;
   std::uint64_t index_;
   std::uint64_t rejected_ = 0;
+  std::size_t text_bytes_max_ = batch_body_bytes_max;
   import_batch batch_;
 };
+
+/// The request for the items from `first` to before `last`, with an id of its own.
+import_batch slice_of(const import_batch& batch, std::size_t first, std::size_t last);
 
 /// A UUID (version 8, RFC 9562) from SHA-256 over the three.
 std::string derive_request_id(std::string_view run_id, std::uint64_t index, std::string_view body);

@@ -21,6 +21,13 @@ bool worth_another_try(const outcome<http_response>& last) {
   }
 }
 
+bool is_refused_by_model(const http_response& response) {
+  json_parser parser;
+  const auto root = parser.parse(response.body);
+  return response.status == 400 && root && root->is_object() && (*root)["details"].is_object() &&
+         (*root)["details"]["provider"].is_string() && (*root)["details"]["reason"].is_string();
+}
+
 outcome<batch_result> read_answer(const import_batch& batch, const http_response& response) {
   json_parser parser;
   const auto root = parser.parse(response.body);
@@ -66,10 +73,27 @@ outcome<batch_result> batch_sender::send(const import_batch& batch) {
   std::uint32_t retries = 0;
   const auto response = deliver(request, retries);
   if (!response) return response.error();
-  if (response->status < 200 || response->status > 299) return failure_of(*response);
-  auto answer = read_answer(batch, *response);
-  if (answer) answer->retries = retries;
+  const bool is_taken = response->status >= 200 && response->status <= 299;
+  if (!is_taken && !is_refused_by_model(*response)) return failure_of(*response);
+  if (is_taken) refused_in_a_row_ = 0;
+  auto answer = is_taken ? read_answer(batch, *response) : send_in_halves(batch, failure_of(*response));
+  if (answer) answer->retries += retries;
   return answer;
+}
+
+outcome<batch_result> batch_sender::send_in_halves(const import_batch& batch, const command_failure& refusal) {
+  // So many show that the provider refuses everything.
+  constexpr std::uint32_t refused_in_a_row_max = 32;
+  const auto count = batch.positions.size();
+  if (count == 1 && ++refused_in_a_row_ >= refused_in_a_row_max) return refusal;
+  if (count == 1) return batch_result{0, {{batch.positions[0], refusal.message, batch.files[0]}}};
+  auto first = send(slice_of(batch, 0, count / 2));
+  if (!first) return first;
+  auto second = send(slice_of(batch, count / 2, count));
+  if (!second) return second;
+  first->retries += second->retries;
+  std::ranges::move(second->rejected, std::back_inserter(first->rejected));
+  return first;
 }
 
 outcome<http_response> batch_sender::deliver(const http_request& request, std::uint32_t& retries) {

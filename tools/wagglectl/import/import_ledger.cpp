@@ -81,9 +81,17 @@ void import_ledger::keep_state(bool now) {
   if (save_state(how_.state_file, tracker_.state())) state_saved_ = steady::now();
 }
 
+std::chrono::milliseconds progress_interval(const console& io) { return io.err_is_terminal ? terminal_interval : log_interval; }
+
+std::string progress_bar(const console& io, double share) {
+  const int filled = static_cast<int>(share * bar_cells);
+  const auto bar = "[" + std::string(filled, '#') + std::string(bar_cells - filled, '.') + "] ";
+  return (io.err_is_terminal ? bar : "") + std::to_string(static_cast<int>(share * 100)) + "%  ";
+}
+
 void import_ledger::show_progress(bool last) {
   const auto now = steady::now();
-  if (!last && now - progress_shown_ < (io_.err_is_terminal ? terminal_interval : log_interval)) return;
+  if (!how_.shows_progress || (!last && now - progress_shown_ < progress_interval(io_))) return;
   if (last && !io_.err_is_terminal) return;
   progress_shown_ = now;
   const double seconds = std::max(1e-3, std::chrono::duration<double>(now - began_).count());
@@ -94,12 +102,7 @@ void import_ledger::show_progress(bool last) {
   if (how_.source_bytes > 0) {
     const double share = std::min(1.0, static_cast<double>(offset) / static_cast<double>(how_.source_bytes));
     const double pace = static_cast<double>(offset - how_.done_bytes) / seconds;
-    std::string bar;
-    if (io_.err_is_terminal) {
-      const int filled = static_cast<int>(share * bar_cells);
-      bar = "[" + std::string(filled, '#') + std::string(bar_cells - filled, '.') + "] ";
-    }
-    line = bar + std::to_string(static_cast<int>(share * 100)) + "%  " + line;
+    line = progress_bar(io_, share) + line;
     if (pace > 0 && how_.source_bytes > offset)
       line += ", " + format_seconds(static_cast<double>(how_.source_bytes - offset) / pace) + " left";
   }

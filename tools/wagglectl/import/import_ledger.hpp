@@ -33,6 +33,7 @@ class import_ledger {
     bool append_rejects = false;
     std::vector<std::string> files;  ///< their paths; empty if the import has one file
     std::uint64_t done_bytes = 0;    ///< by an earlier run
+    bool shows_progress = true;
   };
   import_ledger(console& io, import_state start, setup how);
 
@@ -80,5 +81,9 @@ class import_ledger {
 
 /// "3m20s", "12s".
 std::string format_seconds(double seconds);
+/// Between two progress lines.
+std::chrono::milliseconds progress_interval(const console& io);
+/// The start of a progress line. `share` is from 0 to 1.
+std::string progress_bar(const console& io, double share);
 
 }  // namespace waggle::ctl

@@ -1,3 +1,4 @@
+#include "tools/wagglectl/import/collection_checks.hpp"
 #include "tools/wagglectl/import/importer.hpp"
 
 #include <algorithm>
@@ -27,6 +28,13 @@ outcome<void> importer::find_sources() {
   auto listed = list_sources(options_);
   if (!listed) return usage(listed.error().message);
   sources_ = std::move(*listed);
+  if (!sources_.extracted.empty()) {
+    std::vector<std::string> names;
+    for (const auto& file : sources_.extracted) names.push_back(file.name);
+    constexpr auto remedy = "import documents by themselves, with --sync";
+    if (sources_.files.empty()) return usage("Cannot read " + name_list(names) + " as records", remedy);
+    sources_.notes.push_back("left out: " + name_list(names) + "; " + remedy);
+  }
   const std::string& first = sources_.files.front().path;
   if (!sources_.resumable) {
     if (first == "-") return {};
@@ -154,7 +162,7 @@ outcome<void> importer::plan_collection(const std::deque<source_event>& first, b
   if (!made) return made.error();
   collection_ = std::move(*made);
   if (collection_->hashes_words && summary_.dimension == 0 && summary_.layout.named_vectors.empty() && !exported && options_.embedding_provider.empty())
-    summary_.layout.notes.emplace_back("these texts will be found by their words; to search by meaning, import into a new collection with --embedding-provider");
+    summary_.layout.notes.emplace_back(found_by_words);
   return {};
 }
 
@@ -162,20 +170,8 @@ outcome<void> importer::check_existing(const std::deque<source_event>& first) {
   const std::string name = in_quotes(options_.collection);
   const std::string& metric = collection_->metric;
   rejects_zeros_ = metric == "cosine";
-  summary_.collection = name + " has dimension " + std::to_string(collection_->dimension) + ", the metric " + metric +
-                        " and " + std::to_string(collection_->points) +
-                        (collection_->points == 1 ? " point" : " points");
-  if (!options_.embedding_provider.empty() && options_.embedding_provider != collection_->embedding_provider)
-    return command_failure(exit_code::conflict, name + " has the embedding provider " + in_quotes(collection_->embedding_provider),
-                           "omit --embedding-provider, or import into a new collection");
-  if (!options_.language.empty() && options_.language != collection_->language)
-    return command_failure(exit_code::conflict, name + " has the language " + in_quotes(collection_->language),
-                           "omit --language, or reindex the collection with another text_analysis");
-  const std::string& wanted = options_.metric.empty() ? summary_.layout.metric : options_.metric;
-  if (!wanted.empty() && !metric.empty() && wanted != metric)
-    warnings_.push_back(name + " keeps its metric " + metric + ", although " +
-                        (options_.metric.empty() ? "the source" : "--metric") + " says " + wanted +
-                        "; only a new collection can have another");
+  summary_.collection = describe_collection(options_.collection, *collection_);
+  if (auto agreed = check_settings(options_, *collection_, summary_.layout.metric, warnings_); !agreed) return agreed;
   if (collection_->points == 0) return {};
   summary_.collection += "; a record replaces the point with its id";
   if (options_.overwrite) return {};
@@ -278,6 +274,7 @@ void importer::feed(batch_builder& builder, batch_queue& queue, import_ledger& l
       builder.count_reject();
       ++rejects_waiting;
     } else {
+      if (builder.empty() && !collection_->hashes_words) builder.limit_text_bytes(text_budget_.bytes());
       if (!builder.fits(event.record) && !hand_over()) return;
       if (guard_) guard_->add(event.record);
       builder.add(event.record);
@@ -296,12 +293,14 @@ void importer::feed(batch_builder& builder, batch_queue& queue, import_ledger& l
 void importer::drain(batch_queue& queue, import_ledger& ledger) {
   batch_sender sender(http_client(where_, client_), policy_, [&ledger](int ms) { return ledger.pause(ms); });
   while (auto batch = queue.pop()) {
+    const auto began = std::chrono::steady_clock::now();
     auto sent = sender.send(*batch);
     if (!sent) {
       ledger.stop(sent.error());
       queue.close(true);
       return;
     }
+    text_budget_.count(batch->text_bytes, std::chrono::steady_clock::now() - began);
     ledger.acknowledge(*batch, *sent);
   }
 }
@@ -322,9 +321,7 @@ outcome<import_report> importer::run() {
   auto found = target_collection(http_client(where_, client_), options_.collection).find();
   if (!found) return found.error();
   collection_ = std::move(*found);
-  if (!collection_ && !options_.create)
-    return command_failure(exit_code::not_found, "There is no collection '" + options_.collection + "'",
-                           "add --create, or make it with `wagglectl collections create`");
+  if (!collection_ && !options_.create) return no_such_collection(options_.collection);
   check_target(*start);
   if (auto ready = prepare(*start, false); !ready) return ready.error();
   start->target = collection_->created_at;

@@ -14,12 +14,18 @@
 #include "tools/wagglectl/import/overwrite_guard.hpp"
 #include "tools/wagglectl/import/source_chain.hpp"
 #include "tools/wagglectl/import/target_collection.hpp"
+#include "tools/wagglectl/import/text_budget.hpp"
 #include "tools/wagglectl/options.hpp"
 
 namespace waggle::ctl {
 
+struct document_counts {
+  std::uint64_t added = 0, changed = 0, unchanged = 0, removed = 0, chunks_to_embed = 0;
+};
+
 struct import_report {
   import_counts counts;
+  std::optional<document_counts> documents;  ///< if the files were put as documents
   std::uint64_t resumed_at = 0;       ///< records that an earlier run had done
   std::uint64_t rejected_before = 0;  ///< by that earlier run
   std::int64_t duration_ms = 0;
@@ -81,6 +87,7 @@ class importer {
   import_summary summary_;
   std::vector<std::string> warnings_;  ///< those that are known before anything is sent
   std::uint64_t done_bytes_at_start_ = 0;
+  text_budget text_budget_;
   bool resumed_ = false;
   bool limit_reached_ = false;
   std::optional<command_failure> source_failure_;

@@ -1,8 +1,10 @@
 #include "tools/wagglectl/import/opened_source.hpp"
 
 #include <algorithm>
+#include <filesystem>
 #include <utility>
 
+#include "tools/wagglectl/import/extractor.hpp"
 #include "tools/wagglectl/import/hdf5_file.hpp"
 #include "tools/wagglectl/import/npz_file.hpp"
 
@@ -24,6 +26,8 @@ bool names_fields(const reader_options& options) {
 
 outcome<std::unique_ptr<opened_source>> opened_source::open(const source_file& file, const std::string& encoding,
                                                             reader_options options, const std::string& vectors_path) {
+  if (file.format == "auto" && extracted_format(file.path) == "xlsx") return open_sheet(file, std::move(options));
+  if (!options.sheet.empty()) return command_failure(exit_code::usage, "--sheet is for one xlsx file");
   // Such options say that a file is a table, or at least has records, where its name does not.
   std::string format = file.format;
   const bool vague = !format_by_ending(file.path) || format_by_ending(file.path) == source_format::documents;
@@ -90,6 +94,19 @@ result<void> opened_source::open_json_columns(reader_options& options) {
   return {};
 }
 
+outcome<std::unique_ptr<opened_source>> opened_source::open_sheet(const source_file& file, reader_options options) {
+  auto table = sheet_as_csv(file.path, std::exchange(options.sheet, {}));
+  if (!table) return command_failure(exit_code::usage, table.error().message);
+  options.delimiter = ',';
+  std::error_code ignored;
+  const auto& path = (*table)->path();
+  auto source = open({path, file.name, "csv", std::filesystem::file_size(path, ignored)}, "utf-8", std::move(options));
+  if (!source) return source;
+  (*source)->copy_ = std::move(*table);
+  (*source)->workbook_bytes_ = file.bytes;
+  return source;
+}
+
 result<void> opened_source::choose_reader(const std::string& path, reader_options options) {
   const source_format kind = format();
   if (kind == source_format::jsonl)
@@ -138,6 +155,8 @@ source_layout opened_source::layout() const {
 }
 
 std::uint64_t opened_source::done_bytes() const {
+  if (workbook_bytes_ > 0)
+    return std::min(bytes_, stream_->file_offset()) * workbook_bytes_ / std::max<std::uint64_t>(bytes_, 1);
   const auto rows = rows_ ? rows_ : reader_->total();
   if (!rows) return std::min(bytes_, stream_->file_offset());
   const double share =

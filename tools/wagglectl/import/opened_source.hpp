@@ -33,6 +33,7 @@ class opened_source {
   std::uint64_t done_bytes() const;
 
  private:
+  static outcome<std::unique_ptr<opened_source>> open_sheet(const source_file& file, reader_options options);
   result<void> choose_reader(const std::string& path, reader_options options);
   /// Reads JSON that has a list for each column; does nothing for other JSON.
   result<void> open_json_columns(reader_options& options);
@@ -40,6 +41,7 @@ class opened_source {
   std::uint64_t bytes_ = 0;
   std::optional<std::uint64_t> rows_;  ///< of a Parquet file, or of JSON columns
   std::unique_ptr<source_stream> stream_;
+  std::uint64_t workbook_bytes_ = 0;  ///< if the stream is a copy of one of its sheets
   std::unique_ptr<temporary_file> copy_;
   std::unique_ptr<parquet_rows> child_;
   std::optional<json_columns> columns_;

@@ -54,6 +54,8 @@ struct reader_options {
   /// The named vectors of the collection; none if it is yet to be created.
   std::optional<std::vector<named_vector_layout>> collection_vectors;
 
+  std::string sheet;  ///< of a workbook; "" = its only one
+
   // Delimited text. What is not set is detected.
   char delimiter = 0;
   char decimal_mark = 0;

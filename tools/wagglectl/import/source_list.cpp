@@ -9,6 +9,7 @@
 #include <system_error>
 #include <utility>
 
+#include "tools/wagglectl/import/extractor.hpp"
 #include "tools/wagglectl/import/source_format.hpp"
 #include "tools/wagglectl/import/text_values.hpp"
 
@@ -123,7 +124,7 @@ class source_lister {
       if (auto added = add_argument(argument); !added) return added.error();
     const std::string skipped = std::to_string(skipped_.size()) + (skipped_.size() == 1 ? " file" : " files") +
                                 " of other formats (" + name_list(skipped_) + ")";
-    if (list_.files.empty())
+    if (list_.files.empty() && list_.extracted.empty())
       return failure(ec::validation_error,
                      "There is nothing to import in " + first +
                          (skipped_.empty() ? "" : ", only " + skipped + "; name them with a glob and give --format"));
@@ -193,6 +194,7 @@ class source_lister {
 
   result<void> add_path(const fs::path& path, const fs::path& root) {
     if (!is_folder(path)) {
+      if (options_.format == "auto" && add_extracted(path, root)) return {};
       add_file(path, root, options_.format != "auto" || format_by_ending(path.string()).has_value());
       return {};
     }
@@ -200,13 +202,25 @@ class source_lister {
     if (!files) return files.error();
     auto wanted = format_by_name(options_.format);
     if (wanted == source_format::tsv || wanted == source_format::postgres) wanted = source_format::csv;
+    if (!wanted && options_.sync) wanted = source_format::documents;
     if (!wanted) {
       const auto found = folder_format(path, *files);
       if (!found) return found.error();
       wanted = *found;
     }
-    for (const auto& file : *files) add_file(file, root, wanted && format_by_ending(file.string()) == wanted);
+    const bool has_documents = !wanted || wanted == source_format::documents;
+    for (const auto& file : *files)
+      if (!has_documents || !add_extracted(file, root))
+        add_file(file, root, wanted && format_by_ending(file.string()) == wanted);
     return {};
+  }
+
+  /// False if the file is not for the extractor.
+  bool add_extracted(const fs::path& path, const fs::path& root) {
+    if (extracted_format(path.string()).empty()) return false;
+    const bool is_office_lock = path.filename().string().starts_with("~$");
+    if (!is_office_lock) list_.extracted.push_back(file_at(path, root, "documents"));
+    return true;
   }
 
   void add_file(const fs::path& path, const fs::path& root, bool wanted) {

@@ -20,9 +20,10 @@ struct source_file {
 };
 
 struct source_list {
-  std::vector<source_file> files;  ///< never empty
-  bool several = false;            ///< a folder, a glob or several arguments, however many files that makes
-  bool resumable = true;           ///< not a pipe
+  std::vector<source_file> files;      ///< empty only if `extracted` is not
+  std::vector<source_file> extracted;  ///< of a folder or glob: documents that only the extractor reads
+  bool several = false;                ///< a folder, a glob or several arguments, however many files that makes
+  bool resumable = true;               ///< not a pipe
   std::optional<exported_collection> exported;
   std::string vectors_path;  ///< of an export that has its vectors in a file of their own
   std::vector<std::string> notes;

@@ -1,0 +1,186 @@
+"""`wagglectl import` of folders: sync, ids, formats, and models that are slow or refuse a text."""
+
+import json
+import os
+import shutil
+import signal
+import subprocess
+
+import pytest
+
+from document_library import Library, paragraphs, prose
+from importing import Importer, jsonl
+from scripted_http import eventually
+
+
+class Folders(Importer):
+    def __init__(self, node, folder):
+        super().__init__(node, folder)
+        self.collection = "docs"
+        self.docs = Library(self.client)
+
+    def command(self, *words):
+        return [*super().command(*words), "--embedding-provider", "small"]
+
+    def fill(self, folder, count):
+        for n in range(count):
+            self.write(f"{folder}/{n}.md", prose(8, n, folder.partition("/")[0] + " "))
+
+    def sync(self, *words, code=0):
+        said = self.run(*words, "--sync", "--output", "json", code=code)
+        counts = json.loads(said.splitlines()[-1])["documents"]
+        return [counts[name] for name in ("added", "changed", "unchanged", "removed")]
+
+    def on_disk(self, *folders):
+        files = (file for folder in folders for file in (self.folder / folder).rglob("*.md"))
+        return {str(file.relative_to(self.folder)): file.read_text() for file in files if file.read_text()}
+
+
+@pytest.fixture
+def files(node, tmp_path):
+    (tmp_path / "files").mkdir()
+    return Folders(node, tmp_path / "files")
+
+
+def test_a_folder_is_kept_in_sync(files, model):
+    files.fill("notes", 15)
+    files.fill("notes-2", 2)
+    assert (files.sync("notes"), files.sync("notes-2")) == ([15, 0, 0, 0], [2, 0, 0, 0])
+    files.docs.put("notes/by hand.md", "Mine.")
+    files.docs.wait()
+    model.take()
+    assert (files.sync("notes"), model.take()) == ([0, 0, 15, 0], [])
+    assert "15 unchanged" in files.run("notes") and model.take() == []
+
+    notes = files.folder / "notes"
+    (notes / "1.md").unlink()
+    (notes / "2.md").rename(notes / "renamed.md")
+    (notes / "3.md").write_text("")
+    (notes / "4.md").write_text((notes / "4.md").read_text().replace(paragraphs(8, 4, "notes ")[3], "An edit."))
+    before = files.docs.texts()
+    assert (files.sync("notes", "--dry-run"), files.docs.texts()) == ([1, 1, 11, 3], before)
+    assert files.sync("notes") == [1, 1, 11, 3]
+    assert 1 <= len(model.take()) <= 3
+    assert files.docs.texts() == files.on_disk("notes", "notes-2") | {"notes/by hand.md": "Mine."}
+    files.docs.check_vectors()
+
+
+@pytest.mark.parametrize("gone", ["missing", "empty"])
+def test_a_folder_without_files_needs_a_confirmation(files, gone):
+    files.fill("notes", 3)
+    files.sync("notes")
+    shutil.rmtree(files.folder / "notes")
+    if gone == "empty":
+        (files.folder / "notes").mkdir()
+    assert "--yes" in files.run("notes", "--sync", code=2) and len(files.docs.list()) == 3
+    assert (files.sync("notes", "--yes"), files.docs.list()) == ([0, 0, 0, 3], [])
+
+
+def test_sync_keeps_the_files_that_it_does_not_read(files):
+    files.fill("notes", 1)
+    files.write("notes/script.py", "print(1)\n")
+    files.run("notes/*.py", "--format", "documents")
+    assert files.sync("notes") == [1, 0, 0, 0] and len(files.docs.list()) == 2
+
+
+def test_a_file_has_one_id_and_never_takes_anothers(files):
+    files.write("alpha/docs/index.md", "Alpha.")
+    files.write("beta/docs/index.md", "Beta.")
+    long = "alpha/docs/" + "я" * 100 + "/" + "ж" * 100 + "#1.md"
+    files.write(long, "Long.")
+    for spelling in (str(files.folder / "alpha/docs"), "alpha/docs", "alpha/../alpha"):
+        files.run(spelling)
+    assert sorted(files.docs.texts().values()) == ["Alpha.", "Long."]
+    said = files.run(str(files.folder / "beta/docs"), code=1)
+    assert "alpha/docs/index.md" in said and "--id-prefix" in said
+    assert files.docs.texts()["docs/index.md"] == "Alpha."
+    files.run(str(files.folder / "beta/docs"), "--overwrite")
+    assert files.docs.texts()["docs/index.md"] == "Beta."
+
+
+def test_a_named_source_may_move(files):
+    files.fill("here/docs", 3)
+    files.sync(str(files.folder / "here/docs"), "--source", "handbook")
+    (files.folder / "here").rename(files.folder / "there")
+    (files.folder / "there/docs/0.md").unlink()
+    assert files.sync(str(files.folder / "there/docs"), "--source", "handbook") == [0, 0, 2, 1]
+    assert [one["source"] for one in files.docs.list()] == ["handbook/1.md", "handbook/2.md"]
+
+
+def test_front_matter_becomes_metadata(files, model):
+    matter = "title: Bees\ntags: [a, 2]\ndraft: false\nversion: 1.10\npage: 3\nnested: {a: 1}\n"
+    files.load("a.md", f"---\n{matter}---\nThey dance.\n")
+    fields = {"title": "Bees", "tags": ["a", 2], "draft": False, "version": "1.10", "source_page": 3}
+    assert (files.docs.get("a.md")["metadata"], model.take()) == ({"file_path": "a.md", **fields}, ["They dance."])
+
+
+def test_a_refused_file_is_named_and_the_others_load(files, model):
+    model.refuses = lambda text: "poison" in text
+    files.fill("notes", 3)
+    files.write("notes/bad.md", "Some poison.")
+    assert "rejected notes/bad.md" in files.run("notes", code=1)
+    assert len(files.docs.texts()) == 3
+    model.refuses = lambda _: False
+    assert files.sync("notes") == [0, 1, 3, 0] and len(files.docs.texts()) == 4
+
+
+def test_a_refused_record_is_named_and_the_others_load(files, model):
+    model.refuses = lambda text: "poison" in text
+    records = [{"id": f"r{n}", "text": "poison" if n == 6 else f"bee {n}"} for n in range(9)]
+    assert "rejected 7: " in files.load("a.jsonl", jsonl(*records), code=1)
+    assert len(files.points()) == 8
+
+
+def test_batches_of_texts_are_sized_for_a_model(files):
+    records = [{"id": f"r{n}", "text": text} for n, text in enumerate(paragraphs(480))]
+    said = files.load("a.jsonl", jsonl(*records), "--output", "json")
+    assert json.loads(said)["batches"] > 1 and files.facts()["vector_count"] == 480
+
+
+def test_an_import_outlasts_a_full_backlog_and_a_crash(make_node, providers, model, tmp_path):
+    node = make_node({**providers(), "limits.max_backlog_chunks": 20}).start()
+    files = Folders(node, tmp_path)
+    files.fill("notes", 30)
+    model.stop(after=40)
+    command = files.command("notes", "--batch", "2", "--output", "json")
+    with subprocess.Popen(command, cwd=tmp_path, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as run:
+        while "waiting for the model" not in (line := run.stderr.readline()):
+            assert line
+        node.listen_port = node.port
+        node.kill9()
+        model.resume()
+        node.start()
+        report = json.loads(run.communicate()[0])
+    assert (run.returncode, report["accepted"], report["retries"] > 0) == (0, 30, True)
+    assert Library(node.client()).texts() == files.on_disk("notes")
+
+
+def test_the_node_goes_on_after_the_command(files, model):
+    files.fill("notes", 4)
+    model.stop()
+    assert "waiting" not in files.run("notes", "--no-wait", "--limit", "2")
+    with subprocess.Popen(files.command("notes", "--resume"), cwd=files.folder, stderr=subprocess.PIPE) as run:
+        eventually(lambda: files.docs.backlog()["documents"] == 4)
+        run.send_signal(signal.SIGTERM)
+        assert b"goes on embedding" in run.communicate()[1] and run.returncode == 143
+    model.resume()
+    files.docs.wait()
+    assert files.docs.texts() == files.on_disk("notes")
+
+
+def test_a_collection_of_texts_keeps_its_chunking_until_a_sync(files):
+    files.docs.create()
+    files.client.ok("POST", "/collections/docs/points", {"points": [{"id": "notes/0.md", "text": prose(20)}]})
+    files.fill("notes", 2)
+    files.run("notes")
+    assert files.docs.list() == []
+    assert files.sync("notes") == [2, 0, 0, 0] and files.docs.texts() == files.on_disk("notes")
+
+
+def test_without_the_extractor_the_message_names_its_installation(files, tmp_path):
+    files.environment = {"EXTRACTOR_VENV": str(tmp_path / "none"), "PATH": os.environ["PATH"]}
+    files.write("notes/a.pdf", "%PDF-1.7")
+    assert "waggle-extract --install" in files.run("notes", code=2)
+    files.fill("notes", 1)
+    assert "waggle-extract --install" in files.run("notes")
+    assert list(files.docs.texts()) == ["notes/0.md"]

@@ -1,0 +1,238 @@
+#include "tools/wagglectl/documents/document_run.hpp"
+
+#include <algorithm>
+#include <numeric>
+#include <ostream>
+
+#include "base/names.hpp"
+#include "base/text_out.hpp"
+#include "tools/wagglectl/import/text_values.hpp"
+
+namespace waggle::ctl {
+namespace {
+
+constexpr int backlog_poll_ms = 1000;
+
+std::uint64_t bytes_of(const std::vector<source_file>& files) {
+  return std::transform_reduce(files.begin(), files.end(), std::uint64_t{0}, std::plus(),
+                               [](const source_file& file) { return file.bytes; });
+}
+
+}  // namespace
+
+document_run::document_run(parts with)
+    : with_(with), origins_(with.options), progress_(with.io, with.files.size(), bytes_of(with.files)) {
+  for (const auto& [id, known] : with_.known) ids_by_source_.emplace(known.source, id);
+}
+
+outcome<void> document_run::run(import_report& report) {
+  auto done = put_files(report.stopped_at_limit);
+  if (done && !with_.options.no_wait) done = await_documents();
+  // Last, so that a renamed file can be found under one of its names all the time.
+  if (done && with_.options.sync && !report.stopped_at_limit) done = remove_stale();
+  progress_.finish();
+  counts_.chunks_to_embed = progress_.chunks_sent();
+  report.documents = counts_;
+  report.resumed_at = resumed_;
+  report.counts = {counts_.added + counts_.changed + counts_.unchanged - resumed_, with_.ledger.counts().rejected,
+                   batches_, with_.node.retries()};
+  for (const auto& [what, times] : warnings_) {
+    const auto more = times.count > 1 ? " and " + std::to_string(times.count - 1) + " more" : "";
+    report.warnings.push_back(with_.files[times.first_file].path + more + ": " + what);
+    with_.io.err << "warning: " << printable(report.warnings.back()) << '\n';
+  }
+  return done;
+}
+
+void document_run::warn(std::uint32_t file, const std::string& what) {
+  ++warnings_.try_emplace(what, tallied_warning{file}).first->second.count;
+}
+
+outcome<void> document_run::put_files(bool& stopped_at_limit) {
+  // Small and soon, so that the model works while the other files are read.
+  constexpr std::size_t batch_bytes_max = 256U << 10;
+  constexpr std::chrono::seconds batch_time_max(1);
+  const auto& options = with_.options;
+  auto batch_began = std::chrono::steady_clock::now();
+  for (std::uint32_t file = 0; file < with_.files.size(); ++file) {
+    stopped_at_limit = options.limit != 0 && taken_ == options.limit;
+    if (stopped_at_limit) break;
+    take_file(file);
+    if (const auto stopped = with_.ledger.failure()) return *stopped;
+    progress_.count_file(with_.files[file].bytes);
+    const bool is_due = std::chrono::steady_clock::now() - batch_began >= batch_time_max;
+    if (batch_.size() < options.batch_records && batch_bytes_ < batch_bytes_max && !is_due) continue;
+    if (auto sent = send_batch(); !sent) return sent;
+    batch_began = std::chrono::steady_clock::now();
+  }
+  return send_batch();
+}
+
+std::optional<std::string> document_run::claim_id(std::uint32_t file, const std::string& source,
+                                                  const std::string& hash) {
+  const auto& options = with_.options;
+  auto id = document_id(options.reader.id_prefix, with_.files[file].name);
+  // A file keeps its id, however its path is typed.
+  const auto [first, last] = ids_by_source_.equal_range(source);
+  if (first != last && std::none_of(first, last, [&id](const auto& one) { return one.second == id; }))
+    id = first->second;
+  if (const auto [claimed, is_free] = sources_by_id_.try_emplace(id, source); !is_free) {
+    if (claimed->second != source) reject(file, "it has the id of " + claimed->second + "; import it with --id-prefix");
+    return std::nullopt;
+  }
+  const auto known = with_.known.find(id);
+  if (known == with_.known.end() || known->second.source == source || known->second.hash == hash || options.overwrite)
+    return id;
+  const auto& other = known->second.source;
+  if (options.sync || origins_.exists(other)) {
+    reject(file, "its id " + in_quotes(id) + " belongs to " + (other.empty() ? "a document of no file" : other) +
+                     "; keep both with --id-prefix, or replace that with --overwrite");
+    return std::nullopt;
+  }
+  warn(file, "it replaces a document that came from elsewhere; --id-prefix keeps such documents apart");
+  return id;
+}
+
+void document_run::take_file(std::uint32_t file) {
+  const auto& options = with_.options;
+  const auto& from = with_.files[file];
+  const auto source = origins_.source_of(from.path);
+  if (!is_utf8(source + from.name)) return reject(file, "its path is not UTF-8");
+  const auto hash = with_.loader.hash_of(from);
+  if (!hash) return reject(file, hash.error().message);
+  const auto id = claim_id(file, source, *hash);
+  if (!id) return;
+  const auto known = with_.known.find(*id);
+  const bool is_new = known == with_.known.end();
+  // Without these options it is put again, which renews its TTL.
+  const bool may_skip = options.sync || options.resume || with_.dry_run;
+  if (may_skip && !is_new && known->second.hash == *hash && known->second.source == source &&
+      known->second.status != "failed") {
+    ++counts_.unchanged;
+    if (options.resume) ++resumed_;
+    if (known->second.status == "pending") pending_.push_back({file, *id, false});
+    return;
+  }
+  const bool has_own_id = *id == document_id(options.reader.id_prefix, from.name);
+  const auto content = with_.loader.load(
+      from, has_own_id ? from.name : id->substr(std::min(options.reader.id_prefix.size(), id->size())));
+  if (!content) return reject(file, content.error().message);
+  for (const auto& warning : content->warnings) warn(file, warning);
+  if (content->text.empty()) {
+    if (!is_new && known->second.source == source) emptied_.insert(*id);
+    return warn(file, options.sync
+                          ? "the document is empty and is left out"
+                          : "the document is empty and is left out; an earlier version of it stays in the collection");
+  }
+  ++taken_;
+  if (with_.dry_run) return count_accepted({file, *id, is_new}, true);
+  json_writer w(batch_.emplace_back());
+  w.begin_object().member("id", *id).member("text", content->text).member_raw("metadata", content->metadata);
+  w.member("source", source)
+      .member("hash", *hash)
+      .member("syntax", content->is_markdown ? "markdown" : "plain")
+      .end_object();
+  batch_bytes_ += batch_.back().size();
+  in_batch_.push_back({file, *id, is_new});
+}
+
+void document_run::count_accepted(const open_document& document, bool changed) {
+  ++(document.is_new ? counts_.added : changed ? counts_.changed : counts_.unchanged);
+}
+
+outcome<void> document_run::send_batch() {
+  if (batch_.empty()) return {};
+  // Below the limit, the node takes a batch of any size.
+  auto backlog = pending_.empty() && with_.known.empty() ? backlog_state{0, 0, 1, {}} : poll_backlog(0, 0);
+  while (backlog && backlog->chunks >= backlog->chunks_max)
+    backlog = poll_backlog(backlog_poll_ms, backlog->chunks_max - 1);
+  if (!backlog) return backlog.error();
+  const auto answers = with_.node.put(batch_);
+  if (!answers) return answers.error();
+  ++batches_;
+  std::uint64_t chunks = 0;
+  for (std::size_t i = 0; i < answers->size(); ++i) {
+    const auto& answer = (*answers)[i];
+    if (!answer.error.empty()) {
+      reject(in_batch_[i].file, answer.error);
+      continue;
+    }
+    const auto known = with_.known.find(in_batch_[i].id);
+    count_accepted(in_batch_[i], answer.changed || (known != with_.known.end() && known->second.status == "failed"));
+    chunks += answer.chunks_to_embed;
+    if (answer.chunks_to_embed > 0) pending_.push_back(std::move(in_batch_[i]));
+  }
+  progress_.count_sent(chunks);
+  batch_.clear();
+  in_batch_.clear();
+  batch_bytes_ = 0;
+  return {};
+}
+
+outcome<backlog_state> document_run::poll_backlog(int wait_ms, std::uint64_t until_chunks) {
+  constexpr std::chrono::seconds patience_per_retry(30);
+  auto backlog = with_.node.backlog(wait_ms, until_chunks);
+  if (const auto stopped = with_.ledger.failure()) return *stopped;
+  if (!backlog) return backlog;
+  progress_.set_backlog(backlog->chunks);
+  const auto now = std::chrono::steady_clock::now();
+  if (stall_.empty() && !backlog->stalled.empty()) {
+    stalled_since_ = now;
+    progress_.interrupt();
+    with_.io.err << "waiting for the model: " << printable(backlog->stalled) << '\n';
+  }
+  stall_ = backlog->stalled;
+  if (wait_ms > 0 && !stall_.empty() && now - stalled_since_ >= with_.options.retries * patience_per_retry)
+    return command_failure(
+        exit_code::failed, stall_,
+        "once the model works, the node embeds what it has by itself; the same command then loads the rest");
+  return backlog;
+}
+
+outcome<void> document_run::await_documents() {
+  const auto is_among = [](const known_documents& some) {
+    return [&some](const open_document& one) { return some.contains(one.id); };
+  };
+  backlog_state backlog;
+  // Other clients may keep the backlog from ever being empty. While it shrinks, it is enough to watch it.
+  for (auto waiting = pending_; !waiting.empty();) {
+    const auto polled = poll_backlog(backlog_poll_ms, 0);
+    if (!polled) return polled.error();
+    const bool has_grown = polled->chunks >= backlog.chunks;
+    backlog = *polled;
+    if (backlog.chunks == 0) break;
+    const auto last = has_grown ? with_.node.is_pending(waiting.back().id) : outcome<bool>(true);
+    if (!last) return last.error();
+    if (*last) continue;
+    const auto still = with_.node.list("pending");
+    if (!still) return still.error();
+    std::erase_if(waiting, std::not_fn(is_among(*still)));
+  }
+  progress_.set_backlog(0);
+  if (backlog.failed == 0 && backlog.chunks == 0) return {};
+  const auto failed = with_.node.list("failed");
+  if (!failed) return failed.error();
+  for (const auto& one : pending_) {
+    if (!is_among(*failed)(one)) continue;
+    reject(one.file, failed->at(one.id).error);
+    --(one.is_new ? counts_.added : counts_.changed > 0 ? counts_.changed : counts_.unchanged);
+  }
+  return {};
+}
+
+outcome<void> document_run::remove_stale() {
+  std::set<std::string_view> imported;
+  for (const auto& [id, source] : sources_by_id_) imported.insert(source);
+  for (const auto& [id, known] : with_.known) {
+    const bool is_claimed = sources_by_id_.contains(id);
+    const bool is_duplicate = imported.contains(known.source);
+    if (is_claimed ? !emptied_.contains(id) : !is_duplicate && !origins_.is_gone(known.source)) continue;
+    if (const auto stopped = with_.ledger.failure()) return *stopped;
+    if (!with_.dry_run)
+      if (auto removed = with_.node.remove(id); !removed) return removed;
+    ++counts_.removed;
+  }
+  return {};
+}
+
+}  // namespace waggle::ctl

@@ -1,0 +1,72 @@
+#pragma once
+// Puts the files of an import as documents, waits until they are embedded, and with --sync removes those whose files
+// are gone. It keeps no state: the node's list of documents says what is left to do. One thread.
+#include <map>
+#include <set>
+
+#include "tools/wagglectl/documents/document_client.hpp"
+#include "tools/wagglectl/documents/document_files.hpp"
+#include "tools/wagglectl/documents/document_progress.hpp"
+#include "tools/wagglectl/import/importer.hpp"
+
+namespace waggle::ctl {
+
+class document_run {
+ public:
+  /// All outlive the run.
+  struct parts {
+    console& io;
+    const import_options& options;
+    const std::vector<source_file>& files;
+    const known_documents& known;
+    document_loader& loader;
+    document_client& node;
+    import_ledger& ledger;
+    bool dry_run;
+  };
+  explicit document_run(parts with);
+
+  /// Also after a failure, `report` gets the counts and the warnings.
+  outcome<void> run(import_report& report);
+
+ private:
+  struct open_document {
+    std::uint32_t file = 0;
+    std::string id;
+    bool is_new = false;
+  };
+  struct tallied_warning {
+    std::uint32_t first_file = 0;
+    std::uint64_t count = 0;
+  };
+
+  outcome<void> put_files(bool& stopped_at_limit);
+  /// Adds it to the batch, unless it is unchanged, empty or rejected.
+  void take_file(std::uint32_t file);
+  /// Its id; none if the file must not be put.
+  std::optional<std::string> claim_id(std::uint32_t file, const std::string& source, const std::string& hash);
+  outcome<void> send_batch();
+  void count_accepted(const open_document& document, bool changed);
+  outcome<backlog_state> poll_backlog(int wait_ms, std::uint64_t until_chunks);
+  outcome<void> await_documents();
+  outcome<void> remove_stale();
+  void reject(std::uint32_t file, std::string reason) { with_.ledger.reject({1, std::move(reason), file}); }
+  void warn(std::uint32_t file, const std::string& what);
+
+  const parts with_;
+  const document_origins origins_;
+  document_progress progress_;
+  std::multimap<std::string, std::string> ids_by_source_;  ///< of the known documents
+  std::map<std::string, std::string> sources_by_id_;       ///< of this run's files
+  std::set<std::string> emptied_;                          ///< ids
+  std::vector<std::string> batch_;
+  std::vector<open_document> in_batch_, pending_;
+  std::size_t batch_bytes_ = 0;
+  std::uint64_t taken_ = 0, resumed_ = 0, batches_ = 0;
+  document_counts counts_;
+  std::map<std::string, tallied_warning> warnings_;
+  std::string stall_;
+  std::chrono::steady_clock::time_point stalled_since_;
+};
+
+}  // namespace waggle::ctl

@@ -130,7 +130,9 @@ def test_the_vector_of_an_edited_point_is_not_reused(docs):
 
 def test_chunks_say_where_they_stand(docs, model):
     picture = "data:image/png;base64," + "QUJD" * 80_000
-    text = f"---\ntags: [a]\n---\n# Hives\n\n## Winter\n\nFeed them. ![]({picture})\n\f\f\nStill cold.\n\n## Summer\nWarm."
+    text = (
+        f"---\ntags: [a]\n---\n# Hives\n\n## Winter\n\nFeed them. ![]({picture})\n\f\f\nStill cold.\n\n## Summer\nWarm."
+    )
     docs.put("a", text)
     docs.wait()
     stored = text.replace(picture, "data:image/png;base64,…")

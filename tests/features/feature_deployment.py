@@ -10,7 +10,9 @@ from backup_steps import new_master_key
 from cluster_nodes import Cluster
 from cluster_world import INBOUND_SECRET
 from cypher_client import Cypher
+from document_library import Library, SwitchedModel
 from mock_hub import MockHub, bearer
+from model_server import providers_setting
 from node import Node
 from ports import free_port
 from qdrant_routes import Qdrant
@@ -41,6 +43,7 @@ class Deployment(contextlib.ExitStack):
         super().__init__()
         self.directory, self.options, self.nodes = directory, options, []
         self.hub, self.s3 = self.enter_context(MockHub()), self.enter_context(S3Server())
+        self.model = self.enter_context(SwitchedModel())
         self.key_file = directory / "master.key"
         self.encryption = new_master_key(self.key_file)
         self.headers = None if "standalone" in options else OPERATOR
@@ -53,6 +56,7 @@ class Deployment(contextlib.ExitStack):
             "tenant_databases": {"hub.tenant_isolation": "storage"},
             "recovery": {"backup.pitr.enabled": "true"},
             "split": {"limits.shard_split_mb": 1},
+            "model": providers_setting(self.directory, self.model.embedder()),
             "bucket": self.s3.settings(),
             "shared_backups": {"backup.shared": "true", "backup.backup_dir": self.directory / "shared"},
         }
@@ -138,6 +142,9 @@ class Tenant:
             self.collection = "current"
         if "distributed" in self.features:
             self.wait_until_distributed()
+        if "documents" in self.features:
+            self.deployment.model.stop()
+            assert Library(api.client, "library").create().put("pending", MARKER)["status"] == "pending"
         self.write()
 
     def wait_until_distributed(self):
@@ -173,6 +180,9 @@ class Tenant:
             check_searches(api, points, name)
         if "quantization" in self.features and settings:
             assert "scalar" in api.ok("GET", f"/collections/{name}")["config"]["quantization_config"]
+        if "documents" in self.features and settings:
+            document = Library(api.client, "library").get("pending")
+            assert (document["text"], document["status"] == "failed") == (MARKER, False), document
         if "graph" in self.features:
             rows = Cypher(api.client).rows("MATCH (b:Bee)-[r:VISITS]->(f:Flower) RETURN b.text, r.times, f.v")
             assert rows == [[MARKER, graph_version, graph_version]], rows
@@ -183,5 +193,7 @@ class Tenant:
 
     def clear(self):
         self.client().ok("DELETE", "/collections/docs")
+        if "documents" in self.features:
+            self.client().delete("/collections/library")  # the target of an export has none
         if "graph" in self.features:
             self.client().ok("DELETE", "/graph")

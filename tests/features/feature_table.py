@@ -21,6 +21,7 @@ from backup_steps import (
 )
 from cluster_nodes import PATIENCE, Cluster
 from cypher_client import RefusedError
+from document_library import Library
 from feature_deployment import MARKER, POINTS, Tenant
 from qdrant_routes import Qdrant
 
@@ -84,12 +85,23 @@ def split(tenant):
     tenant.write()
 
 
+def documents(tenant):
+    """The tenant's document has waited for the model since it was put."""
+    yield
+    tenant.deployment.model.resume()
+    library = Library(tenant.client(), "library")
+    Cluster.wait_until(lambda: library.texts() == {"pending": MARKER})
+    library.check_vectors()
+
+
 def quotas(tenant):
+    points = POINTS + ("documents" in tenant.features)
+
     def set_limit():
-        tenant.deployment.operator().ok("PUT", f"/hub/tenant/{tenant.id}/quota", {"limits": {"vector_count": POINTS}})
+        tenant.deployment.operator().ok("PUT", f"/hub/tenant/{tenant.id}/quota", {"limits": {"vector_count": points}})
 
     def check_usage():
-        assert tenant.client().ok("GET", "/hub/usage/quota")["quota"]["vectors"]["used"] == POINTS
+        assert tenant.client().ok("GET", "/hub/usage/quota")["quota"]["vectors"]["used"] == points
 
     set_limit()
     if "erasure" in (yield):
@@ -263,6 +275,7 @@ FEATURES = {
     "clone": Feature(clone, tenant_request=MIGRATE),
     "export": Feature(export, tenant_request=MIGRATE),
     "transfer": Feature(transfer, tenant_request=MIGRATE),
+    "documents": Feature(documents, ("model",)),
     "quotas": Feature(quotas, tenant_request=("PUT", "/hub/tenant/{id}/quota")),
     "erasure": Feature(erasure, tenant_request=("POST", "/hub/tenant/cleanup")),
     "tenants": Feature(tenants, tenant_request=("GET", "/cluster/tenants")),

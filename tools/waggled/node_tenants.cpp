@@ -8,7 +8,8 @@ result<void> node::open_tenants() {
                                                            *data_->jobs, *data_->grants);
   auto suspended = [this](const tenant_id& tenant) { return access_->door->suspended(tenant); };
   auto may_embed = [this, suspended](const tenant_id& tenant) {
-    return known_.standings.state_of(tenant) == tenant_state::active && !suspended(tenant) && !known_.restoring.on();
+    const auto state = known_.standings.state_of(tenant);  // an erased tenant may begin again
+    return state != tenant_state::suspended && state != tenant_state::deleting && !suspended(tenant) && !known_.restoring.on();
   };
   tenancy_->embedding = std::make_unique<embedding_jobs>(embedding_jobs::parts{*services_, *groups_, *data_->db, *data_->grants, *data_->jobs, may_embed});
   tenancy_->census = std::make_unique<rest::tenant_census>(*runtime_, *data_->roll, *tenancy_->keeper, suspended, clock_);

@@ -66,7 +66,7 @@ def set_to(**members):
 HOSTILE = {
     "no collections": lambda d, c: d.pop("collections"),
     "none of them": lambda d, c: d.update(collections=[]),
-    "a later version": lambda d, c: d["info"].update(format_version=3),
+    "a later version": lambda d, c: d["info"].update(format_version=4),
     "another dimension": set_to(dimension=4),
     "two dimensions": lambda d, c: c["vectors"][1].update(data=[1, 2]),
     "a text for a number": lambda d, c: c["vectors"][1].update(data=[1, 2, "3"]),

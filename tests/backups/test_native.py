@@ -224,7 +224,7 @@ HOSTILE = {
     "the end of none": native.pack([(native.ABOUT, b"{}"), (native.COLLECTION_END, b"\0" * 40)]),
     "a collection without an end": made_by_hand(A, more=[(native.COLLECTION, b"{}")]),
     "something behind": made_by_hand(A) + b"\0",
-    "a later version": b"WGLBAK\r\n\x04\0\0\0" + struct.pack("<I", native.crc32c(b"WGLBAK\r\n\x04\0\0\0")) + made_by_hand(A)[16:],
+    "a later version": b"WGLBAK\r\n\x05\0\0\0" + struct.pack("<I", native.crc32c(b"WGLBAK\r\n\x05\0\0\0")) + made_by_hand(A)[16:],
 }
 
 

@@ -12,8 +12,10 @@ configure_file(input: 'systemd/waggled.service.in', output: 'waggled.service', c
   install_dir: 'lib/systemd/system')
 install_data('systemd/waggle.sysusers', rename: 'waggle.conf', install_dir: 'lib/sysusers.d')
 
-configure_file(input: 'systemd/waggle-embedder.service.in', output: 'waggle-embedder.service',
-  configuration: install_paths + {'embedder_dir': prefix / embedder_dir}, install_dir: 'lib/systemd/system')
+foreach unit : ['waggle-embedder.service', 'waggle-extract.service']
+  configure_file(input: 'systemd' / unit + '.in', output: unit,
+    configuration: install_paths + {'embedder_dir': prefix / embedder_dir}, install_dir: 'lib/systemd/system')
+endforeach
 install_subdir('../tools/embedder', strip_directory: true, install_dir: embedder_dir,
   exclude_files: ['README.md', 'up.sh'], exclude_directories: ['waggle_embedder/__pycache__', 'waggle_extract/__pycache__'])
 # A relative link also works in a staging directory.

@@ -8,7 +8,7 @@
 
 namespace waggle {
 namespace {
-std::string title_of(const embedding_provider& p) { return (p.reranks() ? "Reranker '" : "Embedding provider '") + p.name + "'"; }
+std::string title_of(const embedding_provider& p) { return (p.extracts() ? "Extractor '" : p.reranks() ? "Reranker '" : "Embedding provider '") + p.name + "'"; }
 }  // namespace
 
 std::size_t embedding_batch_size(const embedding_provider& p, std::span<const std::string> texts) {

@@ -8,6 +8,7 @@
 #include "base/log.hpp"
 #include "base/text_out.hpp"
 #include "net/embedding/embedding_wire.hpp"
+#include "net/embedding/extract_wire.hpp"
 #include "net/embedding/fair_semaphore.hpp"
 #include "net/embedding/provider_error.hpp"
 #include "net/embedding/rerank_wire.hpp"
@@ -41,7 +42,10 @@ embeddings::embeddings(std::vector<embedding_provider> providers) {
   for (auto& p : providers) {
     auto name = p.name;
     turns_.emplace(name, std::make_shared<fair_semaphore>(p.concurrency));
-    (p.reranks() ? rerankers_ : providers_).emplace(std::move(name), std::move(p));
+    if (p.extracts())
+      extractor_ = std::move(p);
+    else
+      (p.reranks() ? rerankers_ : providers_).emplace(std::move(name), std::move(p));
   }
 }
 
@@ -151,6 +155,19 @@ boost::asio::awaitable<result<std::vector<float>>> embeddings::score(const std::
   const auto answer = co_await post(p, request, query, texts, who);
   if (!answer) co_return answer.error();
   co_return read_rerank_answer(p, *answer, texts.size());
+}
+
+boost::asio::awaitable<result<file_extractor::decoding>> embeddings::extract(std::string_view bytes, bool is_html, const caller& who) {
+  const auto& p = extractor_.value();
+  auto request = embedding_http_request(p, std::string(bytes), who.traceparent);
+  request.headers.push_back({"Content-Type", is_html ? "text/html" : "application/octet-stream"});
+  request.answer_bytes_max = extract_answer_bytes_max;
+  auto answer = co_await post(p, request, "", {}, who);
+  // The extractor refuses a file with status 200, so this is a proxy or another service.
+  if (!answer && is_provider_rejection(answer.error())) co_return as_permanent(provider_failed(p, "it refused the request"));
+  if (!answer) co_return answer.error();
+  decoding decode = [&p, body = std::move(*answer)] { return read_extract_answer(p, body); };
+  co_return decode;
 }
 
 boost::asio::awaitable<result<std::string>> embeddings::post(const embedding_provider& p, const http_client_request& request,

@@ -1,23 +1,25 @@
 #pragma once
-// Embedding providers by name: `bm25`, built in, and any number of OpenAI-compatible endpoints; and rerankers. They are read
+// Embedding providers by name: `bm25`, built in, and any number of OpenAI-compatible endpoints; rerankers; and the extractor. They are read
 // from the file that the key `embedding.providers_file` names (docs/reference/configuration.md). Owned by the node; the list is immutable after
 // start; any thread.
 #include <boost/asio/awaitable.hpp>
 #include <map>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
 
 #include "actors/protocol/embedder.hpp"
+#include "actors/protocol/file_extractor.hpp"
 #include "net/http/client.hpp"
 
 namespace waggle {
 
 class fair_semaphore;
 
-/// OpenAI's embeds; the others rerank.
-enum class provider_protocol : std::uint8_t { openai, cohere, tei };
+/// OpenAI's embeds; Cohere's and TEI's rerank; `extract` is that of waggle-extract.
+enum class provider_protocol : std::uint8_t { openai, cohere, tei, extract };
 
 struct embedding_provider {
   std::string name;
@@ -42,10 +44,12 @@ struct embedding_provider {
   std::string query_prefix, document_prefix;
   std::size_t max_tokens = 0;  ///< that the model reads; 0: not known
 
-  bool reranks() const { return protocol != provider_protocol::openai; }
+  bool embeds() const { return protocol == provider_protocol::openai; }
+  bool extracts() const { return protocol == provider_protocol::extract; }
+  bool reranks() const { return !embeds() && !extracts(); }
 };
 
-class embeddings final : public embedder {
+class embeddings final : public embedder, public file_extractor {
  public:
   explicit embeddings(std::vector<embedding_provider> providers = {});
 
@@ -63,6 +67,8 @@ class embeddings final : public embedder {
   result<std::string> reranker(const std::string& wanted) const override;
   boost::asio::awaitable<result<std::vector<float>>> score(const std::string& reranker, std::string_view query,
                                                            std::span<const std::string> texts, const caller& who) override;
+  bool has_extractor() const override { return extractor_.has_value(); }
+  boost::asio::awaitable<result<decoding>> extract(std::string_view bytes, bool is_html, const caller& who) override;
   /// Calls that wait for their turn, at all providers.
   std::size_t calls_waiting() const;
 
@@ -73,7 +79,8 @@ class embeddings final : public embedder {
                                                    std::string_view query, std::span<const std::string> texts, const caller& who);
 
   std::map<std::string, embedding_provider> providers_, rerankers_;
-  std::map<std::string, std::shared_ptr<fair_semaphore>> turns_;  ///< of both
+  std::optional<embedding_provider> extractor_;
+  std::map<std::string, std::shared_ptr<fair_semaphore>> turns_;  ///< of all
   http_client client_;
 };
 

@@ -10,6 +10,7 @@
 #include "base/limits.hpp"
 #include "base/text_out.hpp"
 #include "net/rest/data_request.hpp"
+#include "net/rest/document_puts.hpp"
 
 namespace waggle::rest {
 namespace {
@@ -19,17 +20,9 @@ constexpr std::array<std::string_view, 3> status_names = {"ready", "pending", "f
 
 std::string_view name_of(documents::document_status status) { return status_names[static_cast<std::size_t>(status)]; }
 
-result<void> check_document_id(const std::string& id) {
-  if (id.size() > documents::id_bytes_max) return failure::validation("id", "must have at most 247 bytes");
-  if (id.find('#') != std::string::npos)
-    return failure::validation("id", "must not contain '#', which numbers the chunks of a document");
-  if (const auto parsed = point_id::parse(id); !parsed) return parsed.error();
-  return {};
-}
-
 /// `path_id`: of a PUT.
 document_input read_document_input(json_members json, const std::string* path_id, std::size_t payload_bytes_max) {
-  constexpr std::size_t hash_bytes_max = 128, source_bytes_max = 4096;
+  constexpr std::size_t hash_bytes_max = 128;
   decoder d(json, "documents", R"({"id": "...", "text": "..."})");
   document_input input;
   if (const auto id = d.id({"id"})) input.id = id->str();
@@ -43,7 +36,7 @@ document_input read_document_input(json_members json, const std::string* path_id
   input.info = {d.optional_text({"hash"}).value_or(""), d.optional_text({"source"}).value_or(""),
                 d.payload({"metadata"}, payload_bytes_max)};
   if (input.info.hash.size() > hash_bytes_max) d.refuse("hash", "must have at most 128 bytes");
-  if (input.info.source.size() > source_bytes_max) d.refuse("source", "must have at most 4096 bytes");
+  if (input.info.source.size() > document_source_bytes_max) d.refuse("source", "must have at most 4096 bytes");
   const auto syntax = d.optional_text({"syntax"}).value_or("markdown");
   if (syntax != "markdown" && syntax != "plain") d.refuse("syntax", "must be markdown or plain");
   if (syntax == "plain") input.syntax = text_syntax::plain;
@@ -74,14 +67,6 @@ result<std::vector<document_input>> read_document_inputs(handler_context& c, con
   return inputs;
 }
 
-void write_put(json_writer& w, const std::string& id, const documents::put_outcome& done) {
-  const std::string_view accepted = done.chunks_to_embed > 0 ? "pending" : "ready";
-  w.begin_object().member("id", id).member("status", done.error ? std::string_view("rejected") : accepted);
-  w.member("changed", done.changed).member("chunks", done.chunks).member("chunks_to_embed", done.chunks_to_embed);
-  if (done.error) w.member("error", done.error->message).member("code", info(done.error->code).name);
-  w.end_object();
-}
-
 answer put_all(document_context& c, const std::string* path_id) {
   auto reading = c.db.take_in(c.scope, [&c, path_id] { return read_document_inputs(c, path_id); });
   auto inputs = co_await std::move(reading);
@@ -94,14 +79,16 @@ answer put_all(document_context& c, const std::string* path_id) {
   json_writer w(out);
   if (path_id != nullptr) {
     if (done->front().error) co_return *done->front().error;
-    write_put(w, *path_id, done->front());
+    write_put(w.begin_object(), *path_id, done->front());
+    w.end_object();
     co_return json_response(std::move(out));
   }
   w.begin_object().key("documents").begin_array();
   for (std::size_t i = 0; i < done->size(); ++i) {
     const auto& one = (*done)[i];
     c.scope.saw_batch_item(one.error ? one.error->code : ec::ok);
-    write_put(w, (*inputs)[i].id, one);
+    write_put(w.begin_object(), (*inputs)[i].id, one);
+    w.end_object();
   }
   w.end_array().end_object();
   co_return json_response(std::move(out));

@@ -1,5 +1,5 @@
 #pragma once
-// The schemas of the routes for documents. Immutable; any thread.
+// The schemas of the routes for documents and files. Immutable; any thread.
 #include <algorithm>
 #include <span>
 #include <vector>
@@ -14,7 +14,7 @@ inline std::vector<named_schema> with_document_schemas(std::span<const named_sch
        "only {id?: Id, text: string, metadata?: object | null, source?: string, hash?: string, syntax?: TextSyntax}"},
       {"TextSyntax", R"("markdown" | "plain")"},
       {"DocumentPut", R"({id: string, status: "ready" | "pending" | "rejected", changed: boolean, chunks: integer, )"
-                      "chunks_to_embed: integer, error?: string, code?: string}"},
+                      "chunks_to_embed: integer, error?: string, code?: string, warnings?: [string]}"},
       {"Document",
        R"({id: string, status: "ready" | "pending" | "failed", searchable: boolean, hash: string, source?: string, )"
        "chunks: integer, error?: string, chunks_to_embed?: integer, metadata?: object, text?: string}"},
@@ -33,6 +33,17 @@ inline std::vector<route_schema> with_document_routes(std::span<const route_sche
       {"PUT /collections/{name}/documents/{id}", "DocumentPut", "NewDocument", ""},
       {"GET /collections/{name}/documents/{id}", "Document", "", "with_text?: boolean, wait_ms?: integer"},
       {"DELETE /collections/{name}/documents/{id}", "{id: string, deleted: boolean}", "", ""},
+      {"PUT /collections/{name}/files/{id}", "DocumentPut", "bytes", "source?: string, metadata?: string"},
+      {"POST /files/upload",
+       "{success: boolean, filename: string, collection_name: string, chunks_created: integer, "
+       "vectors_created: integer, file_size: integer, language: string, processing_time_ms: integer, "
+       "warnings?: [string]}",
+       "form {file: string, collection_name: string, metadata?: string, chunk_size?: integer, chunk_overlap?: integer}",
+       ""},
+      {"GET /files/config",
+       "{max_file_size: integer, max_file_size_mb: integer, allowed_extensions: [string], reject_binary: boolean, "
+       "default_chunk_size: integer, default_chunk_overlap: integer}",
+       "", ""},
       {"GET /collections/{name}/backlog", "Backlog", "", "wait_ms?: integer, until_chunks?: integer"},
   };
   std::vector<route_schema> all(others.begin(), others.end());

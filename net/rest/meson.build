@@ -3,6 +3,7 @@ rest_requests_lib = static_library('waggle_rest_requests',
   custom_target(kwargs: core_unit, output: 'rest_requests.unity.cpp', input: [
     'ignored_members.cpp', 'member_names.cpp', 'request_shape.cpp', 'query_decoder.cpp', 'search_decoders.cpp', 'text_request.cpp',
     'write_forms.cpp']),
+  'form_reader.cpp',
   include_directories: root_inc, dependencies: [auth_dep, json_dep, query_dep, text_dep])
 rest_requests_dep = declare_dependency(link_with: rest_requests_lib, dependencies: [json_dep, query_dep, text_dep])
 rest_deps = [rest_requests_dep, audit_dep, operations_dep, documents_dep, peers_dep, identity_dep, config_dep,
@@ -16,7 +17,8 @@ rest_lib = static_library('waggle_rest',
     'collection_calls.cpp', 'collections.cpp', 'data_request.cpp', 'embedded_text.cpp', 'shapes.cpp',
     'step_rights.cpp', 'vector_pages.cpp', 'vectors.cpp']),
   custom_target(kwargs: async_unit, output: 'point_routes.unity.cpp', input: ['point_routes.cpp', 'point_writes.cpp']),
-  custom_target(kwargs: async_unit, output: 'documents.unity.cpp', input: ['document_routes.cpp']),
+  custom_target(kwargs: async_unit, output: 'documents.unity.cpp', input: [
+    'document_puts.cpp', 'document_routes.cpp', 'file_routes.cpp', 'uploaded_file.cpp']),
   custom_target(kwargs: async_unit, output: 'search.unity.cpp', input: ['search_responses.cpp', 'search_routes.cpp']),
   cpp_args: hot_args, include_directories: root_inc, dependencies: rest_deps)
 rest_dep = declare_dependency(link_with: rest_lib, dependencies: rest_deps)

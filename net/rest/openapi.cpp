@@ -36,7 +36,7 @@ std::string schema_text(std::string_view type) { return json_schema_of(type).val
 /// A value for a part of a path: the word before it says what it names.
 std::string_view example_of_part(std::string_view path, std::string_view part) {
   constexpr std::pair<std::string_view, std::string_view> values[] = {
-      {"/collections/", "docs"}, {"/vectors/", "v1"}, {"/documents/", "bees.md"}, {"/points/", "v1"}, {"/users/", "annie"}, {"/nodes/", "2"}, {"/replicas/", "2"}, {"/index/", "kind"}, {"/migrations/", "shard-1"},
+      {"/collections/", "docs"}, {"/vectors/", "v1"}, {"/documents/", "bees.md"}, {"/files/", "bees.md"}, {"/points/", "v1"}, {"/users/", "annie"}, {"/nodes/", "2"}, {"/replicas/", "2"}, {"/index/", "kind"}, {"/migrations/", "shard-1"},
       {"/keys/", "hrdQ7IN3w3UW"}, {"/tenant/", "11111111-1111-4111-8111-111111111111"}, {"/tenants/", "11111111-1111-4111-8111-111111111111"},
       {"/migration/", "44444444-4444-4444-8444-444444444444"}, {"/snapshots/", "55555555-5555-4555-8555-555555555555"},
       {"/backups/", "66666666-6666-4666-8666-666666666666"}, {"/jobs/", "66666666-6666-4666-8666-666666666666"}, {"/ui/", "main.js"},
@@ -99,7 +99,9 @@ void write_parameters(json_writer& w, const route& r, const route_schema& schema
 void write_content(json_writer& w, std::string_view type, std::string_view example) {
   const bool is_form = type.starts_with(form_prefix);
   if (is_form) type.remove_prefix(form_prefix.size());
-  w.key("content").begin_object().key(is_form ? "multipart/form-data" : "application/json").begin_object().member_raw("schema", schema_text(type));
+  const bool is_file = type == "bytes";
+  w.key("content").begin_object().key(is_form ? "multipart/form-data" : is_file ? "application/octet-stream" : "application/json");
+  w.begin_object().member_raw("schema", schema_text(is_file ? "string" : type));
   if (!example.empty()) w.member_raw("example", example);
   w.end_object().end_object();
 }

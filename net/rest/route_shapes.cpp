@@ -66,13 +66,15 @@ route_shape derive_shape(const route& to) {
   const auto& schema = schema_of(to);
   auto body = schema.request;
   if (body.ends_with('?')) body.remove_suffix(1);
+  const bool takes_file = body == "bytes" || body.starts_with("form ");
+  if (takes_file) body = "any";
   const char permission = to.function == "execute_cypher" ? 'W' : to.permission;  // a statement may write
   const auto parameters = shape_of_type("{" + of_every_route + std::string(schema.parameters) + "}", permission);
   route_shape shape{parameters.value_or(request_shape()), shape_of_type(body.empty() ? "{}" : body, permission),
                     !body.empty()};
   shape.parameters.deletes = permission == 'D' || (permission == 'C' && to.method == "DELETE");
   if (shape.body) shape.body->deletes = shape.parameters.deletes;
-  shape.parameters.strict = shape.body && shape.body->strict;
+  shape.parameters.strict = takes_file || (shape.body && shape.body->strict);
   if (shape.parameters.strict) shape.parameters.members.push_back({{"allow_partial"}});
   for (const std::string_view owner : {"user_id", "tenant_id"})
     if (schema.parameters.find(owner) != std::string_view::npos || ops::operator_names_tenant(to.function))

@@ -142,8 +142,6 @@ constinit const route_group<handler_context> data_routes = {
     {"POST", "/file/outline", needs::read, "file_outline", not_implemented, "Folders of stored files", ""},
     {"POST", "/file/related", needs::read, "file_related", not_implemented, "Files like a stored one", ""},
     {"POST", "/file/search_by_type", needs::read, "file_search_by_type", not_implemented, "Search in files of some types", ""},
-    {"POST", "/files/upload", needs::write, "upload_file", not_implemented, "Insert a file", ""},
-    {"GET", "/files/config", needs::read, "files_config", not_implemented, "Limits of uploads", ""},
 };
 // clang-format on
 

@@ -8,6 +8,7 @@ from identity_world import IdentityWorld
 from mock_hub import MockHub, bearer
 from qdrant_routes import Qdrant
 from snapshot_files import FORM, file_of, form
+from upload_form import UPLOAD_FORM, upload_form
 
 METHODS = {"get", "post", "put", "patch", "delete"}
 ACME, ACME_KEY = "11111111-1111-4111-8111-111111111111", "hh_test_00000000000000000000000000000001"  # of the mock hub's example.yml
@@ -25,7 +26,7 @@ class Example:
         self.takes = operation.get("requestBody")
         as_json = self.takes and self.takes["content"].get("application/json")
         self.body = as_json.get("example") if as_json else None
-        self.takes_file = bool(self.takes) and not as_json  # a snapshot of `docs`, which no document can show
+        self.takes_file = bool(self.takes) and not as_json  # a text or a snapshot of `docs`, which no document can show
         self.never = operation["summary"].startswith("Always refused")  # it only says where else to look
 
     @property
@@ -47,7 +48,11 @@ class Example:
         target, body = self.target(), json.dumps(self.body) if self.body is not None else None
         for said, meant in real.items():
             target, body = target.replace(said, urllib.parse.quote(meant)), body and body.replace(said, meant)
-        if self.takes_file:
+        if self.path == "/files/upload":
+            body, headers = upload_form("bees.md", b"Bees dance.", collection_name=real["docs"]), UPLOAD_FORM
+        elif self.path.endswith("/files/{id}"):
+            body, headers = b"Bees dance.", {"Content-Type": "application/octet-stream"}
+        elif self.takes_file:
             body, headers = form(("snapshot", file_of(Qdrant(client)))), FORM
         return target, client.request(self.method, target, body, {"Content-Type": "application/json", **(headers or {})})
 
@@ -83,7 +88,7 @@ class Alone:
             {"id": id, "vector": [0.1, 0.2, 0.3, 0.4], "payload": {"kind": "a", "content": "honeybee dance", "file_path": path}}
             for id, path in (("v1", "bees.md"), ("v2", "ants.md"))]})
         client.delete("/collections/papers")
-        if "/documents" in example.path:
+        if "/documents" in example.path or "/files/" in example.path:
             real["docs"] = "handbook"
             if client.get("/collections/handbook").status == 404:
                 client.ok("POST", "/collections", {"name": "handbook", "embedding_provider": "bm25"})
@@ -95,7 +100,7 @@ class Alone:
         if example.is_("DELETE", "/qdrant/collections/{name}/vectors/{id}"):
             for snapshot in client.ok("GET", "/collections/docs/snapshots")["snapshots"]:
                 client.ok("DELETE", f"/collections/docs/snapshots/{snapshot['id']}")
-        if example.takes_file:
+        if example.takes_file and "/snapshots" in example.path:
             real["docs"] = "uploaded"
         if example.is_("DELETE", "/mcp"):
             begin = {"jsonrpc": "2.0", "id": 1, "method": "initialize", "params": {

@@ -162,7 +162,7 @@ def test_a_collection_refuses_another_model(start, models, tmp_path):
 @pytest.mark.parametrize(
     ("more", "why"),
     [
-        ({"type": "ranker"}, "type must be embedding or rerank"),
+        ({"type": "ranker"}, "type must be embedding, rerank or extract"),
         ({"protocol": "openai"}, "protocol must be cohere or tei"),
         ({"type": "embedding", "dimension": 2}, "protocol must be openai"),
         ({"dimension": 2}, "dimension does not apply to a reranker"),

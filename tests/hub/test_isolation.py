@@ -9,6 +9,8 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
+from upload_form import UPLOAD_FORM, upload_form
+
 SUFFICIENT = {"R": "READ_ONLY", "A": "READ_ONLY", "P": "READ_ONLY", "W": "READ_WRITE", "D": "READ_WRITE", "C": "READ_WRITE",
               "T": "ADMIN", "O": None}
 OF_THE_NODE = {"metrics"}  # functions that show the whole node: the operator's, whatever their class says
@@ -24,13 +26,17 @@ class Route:
         self.permission = "O" if self.function in OF_THE_NODE else operation["x-waggle-permission"]
         content = operation.get("requestBody", {}).get("content", {})
         self.example = content.get("application/json", {}).get("example")
-        self.named = "{name}" in path or '"docs"' in json.dumps(self.example)
+        self.named = "{name}" in path or path == "/files/upload" or '"docs"' in json.dumps(self.example)
         self.creating = path.removeprefix("/vectorizer") in CREATING and method in ("POST", "PUT")  # may make the collection that it names
 
     def ask(self, client, name="docs", id="v1", **headers):
         """The route with `name` wherever a collection is named."""
         path = self.path.replace("{name}", name).replace("{id}", id)
         body = json.loads(json.dumps(self.example).replace('"docs"', json.dumps(name))) if self.example else None
+        if self.path == "/files/upload":
+            body, headers = upload_form("bees.md", b"Bees dance.", collection_name=name), {**UPLOAD_FORM, **headers}
+        elif self.path.endswith("/files/{id}"):
+            path, body = path + ".md", b"Bees dance."
         return client.request(self.method, re.sub(r"\{\w+\}", "x", path), body, headers)
 
     def __repr__(self):

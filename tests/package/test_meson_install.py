@@ -61,7 +61,7 @@ def test_the_embedder_is_installed_where_its_unit_looks(staged, prefix, tmp_path
     run(prefix / "bin/waggled", "--set", providers, "--data-dir", tmp_path, "--check-config")
 
 
-@pytest.mark.parametrize("unit", ["waggled.service", "waggle-embedder.service"])
+@pytest.mark.parametrize("unit", ["waggled.service", "waggle-embedder.service", "waggle-extract.service"])
 def test_systemd_rates_the_unit_as_hardened(prefix, unit):
     # The threshold is an exposure of 1.6 out of 10.
     run("systemd-analyze", "security", "--offline=yes", "--threshold=16", prefix / "lib/systemd/system" / unit)

@@ -27,6 +27,7 @@
 #include "net/qdrant/handlers.hpp"
 #include "net/qdrant/snapshots.hpp"
 #include "net/rest/document_routes.hpp"
+#include "net/rest/file_routes.hpp"
 #include "net/rest/handlers.hpp"
 #include "net/vectorizer/routes.hpp"
 #include "storage/apply/layout.hpp"
@@ -346,6 +347,7 @@ rest::route_table node::routes() {
   rest::route_table table;
   table.add(rest::data_routes);
   table.add(rest::document_routes, {*tenancy_->embedding});
+  table.add(rest::file_routes, {*tenancy_->embedding, *embeddings_, config_.server.body_bytes_max});
   table.add(rest::server_routes, {config_, state_, metrics_, front_->tenants->slow});
   table.add(rest::identity_routes, {config_, access_->identity.get(), door, known_.standings});
   table.add(rest::audit_routes, {access_->audit.get(), access_->audit_records.get()});

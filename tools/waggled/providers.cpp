@@ -52,6 +52,11 @@ class provider_reader {
     if (p.name.empty() || p.name == "bm25") return wrong(file_, "each provider needs a name other than bm25");
     where_ = "'" + p.name + "': ";
     p.protocol = protocol();
+    if (p.extracts()) {
+      refuse_for_extractor();
+      p.concurrency = 2;  // the default of `waggle-extract --workers`
+      p.timeout_ms = limits::ask_deadline_ms_max;
+    }
     refuse_unknown(p.reranks());
     if (auto url = parse_http_url(text("url")))
       p.url = std::move(*url);
@@ -59,7 +64,7 @@ class provider_reader {
       refuse(url.error().message);
     p.model = text("model");
     p.model_aliases = aliases();
-    if (!p.reranks()) p.dimension = static_cast<std::uint32_t>(number("dimension", 0, limits::dimension_max));
+    if (p.embeds()) p.dimension = static_cast<std::uint32_t>(number("dimension", 0, limits::dimension_max));
     if (from_["chunk_size"].present()) p.chunk_size = number("chunk_size", 0, limits::chunk_bytes_max);
     if (p.chunk_size != 0 && p.chunk_size < limits::chunk_bytes_min) refuse("chunk_size must be at least " + std::to_string(limits::chunk_bytes_min));
     p.concurrency = number("concurrency", p.concurrency, 4096);
@@ -97,7 +102,8 @@ class provider_reader {
       if (!name.empty() && name != "openai") refuse(R"(protocol must be openai, unless type is "rerank")");
       return provider_protocol::openai;
     }
-    if (type != "rerank") refuse("type must be embedding or rerank");
+    if (type == "extract") return provider_protocol::extract;
+    if (type != "rerank") refuse("type must be embedding, rerank or extract");
     if (!name.empty() && name != "cohere" && name != "tei") refuse("protocol must be cohere or tei");
     return name == "tei" ? provider_protocol::tei : provider_protocol::cohere;
   }
@@ -126,6 +132,11 @@ class provider_reader {
     if (const auto format = given["encoding_format"]; !format.missing() && format.to_text() != R"("float")")
       refuse(field + R"(.encoding_format must be "float" or null)");
     return members;
+  }
+  void refuse_for_extractor() {
+    static constexpr std::string_view known[] = {"name", "type", "url", "api_key_file", "api_key_header", "timeout_ms", "concurrency"};
+    for (const auto member : from_.as_object())
+      if (std::ranges::count(known, member.key) == 0) refuse(std::string(member.key) + " does not apply to an extractor");
   }
   void refuse_unknown(bool reranks) {
     for (const auto* name : {"dimension", "send_dimensions", "model_aliases", "chunk_size", "max_tokens", "query_prefix", "document_prefix", "query_body",
@@ -175,11 +186,11 @@ class provider_reader {
 result<void> check_default(const config& loaded, const std::vector<embedding_provider>& list) {
   const auto& name = loaded.text("collections.defaults.embedding_provider");
   if (name == "bm25") return {};
-  const auto it = std::find_if(list.begin(), list.end(), [&](const auto& p) { return p.name == name && !p.reranks(); });
+  const auto it = std::find_if(list.begin(), list.end(), [&](const auto& p) { return p.name == name && p.embeds(); });
   if (it == list.end()) {
     std::string known = "bm25";
     for (const auto& p : list)
-      if (!p.reranks()) known += ", " + p.name;
+      if (p.embeds()) known += ", " + p.name;
     return failure(ec::validation_error, "collections.defaults.embedding_provider: '" + name +
                                              "' is not a configured provider; known: " + known);
   }
@@ -207,6 +218,8 @@ result<std::vector<embedding_provider>> read_providers(const config& loaded) {
       if (!p) return p.error();
       if (std::any_of(list.begin(), list.end(), [&](const auto& other) { return other.name == p->name; }))
         return wrong(file, "names '" + p->name + "' twice");
+      if (p->extracts() && std::ranges::any_of(list, &embedding_provider::extracts))
+        return wrong(file, "has two providers of type extract; put a load balancer in front of several extractors");
       list.push_back(std::move(*p));
     }
   }

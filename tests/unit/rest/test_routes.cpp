@@ -11,6 +11,7 @@
 #include "net/qdrant/handlers.hpp"
 #include "net/qdrant/snapshots.hpp"
 #include "net/rest/document_routes.hpp"
+#include "net/rest/file_routes.hpp"
 #include "net/rest/handlers.hpp"
 #include "net/rest/openapi.hpp"
 #include "net/rest/route_schemas.hpp"
@@ -37,7 +38,7 @@ const route_table& whole_table() {
     qdrant::add_routes(table, node, {});
     add_unbound(table, identity_routes, audit_routes, usage_routes, tenant_admin_routes, transfer_routes, backup_routes,
                 cluster_backup_routes, cluster_routes, replication_routes, store_routes, damage_routes, server_routes, mcp::endpoint_routes,
-                graphql_routes, qdrant::snapshot_file_routes, document_routes);
+                graphql_routes, qdrant::snapshot_file_routes, document_routes, file_routes);
     table.add(data_routes);
     return table;
   }();

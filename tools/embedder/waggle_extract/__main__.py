@@ -1,8 +1,10 @@
 """Prints the text of a PDF, DOCX, PPTX, HTML or xlsx file as Markdown."""
 
 import argparse
+import ipaddress
 import json
 import signal
+import socket
 import sys
 from collections.abc import Callable
 from functools import partial
@@ -11,6 +13,7 @@ from pathlib import Path
 from .errors import ExtractError
 from .formats import extract, open_file, real_format
 from .isolation import Limits, run_limited
+from .service import Service, listen
 from .xlsx_reader import sheet_as_csv
 
 EXIT_BAD_FILE = 65  # EX_DATAERR of sysexits.h
@@ -27,6 +30,26 @@ def positive(parse: Callable[[str], float]) -> Callable[[str], float]:
     return number
 
 
+def api_key(path: str) -> str:
+    try:
+        key = Path(path).read_bytes().strip()
+    except OSError as error:
+        raise argparse.ArgumentTypeError(f"cannot read {path}: {error.strerror}") from error
+    if not key or not all(32 < byte < 127 for byte in key):
+        raise argparse.ArgumentTypeError(f"{path} must hold one key of visible ASCII characters")
+    return key.decode()
+
+
+def check_service_options(parser: argparse.ArgumentParser, options: argparse.Namespace) -> None:
+    for name in ("host", "port", "api_key_file", "workers"):
+        if not options.listen and getattr(options, name) != parser.get_default(name):
+            parser.error(f"--{name.replace('_', '-')} needs --listen")
+    if not 0 <= options.port <= 65535:
+        parser.error("--port must be 0 to 65535")
+    if not options.host.is_loopback and not options.api_key_file:
+        parser.error(f"--host {options.host} is not a loopback address, so it needs --api-key-file")
+
+
 def parse_options() -> argparse.Namespace:
     epilog = "--install, as the only argument, installs the Python packages."
     parser = argparse.ArgumentParser("waggle-extract", description=__doc__, epilog=epilog, allow_abbrev=False)
@@ -37,9 +60,16 @@ def parse_options() -> argparse.Namespace:
     add("--sheet", metavar="NAME", help="the sheet for --csv, if several have data")
     add("--timeout-seconds", metavar="N", type=positive(float), default=120, help="for each file (default: 120)")
     add("--memory-mb", metavar="N", type=positive(int), default=1024, help="for each file (default: 1024)")
+    add("--listen", action="store_true", help="instead of FILE: answer POST /v1/extract, for a node's uploads")
+    loopback = ipaddress.ip_address("127.0.0.1")
+    add("--host", metavar="ADDRESS", type=ipaddress.ip_address, default=loopback, help="(default: 127.0.0.1)")
+    add("--port", type=int, default=15021, help="0 takes any free one (default: 15021)")
+    add("--api-key-file", metavar="FILE", type=api_key, help="require this bearer token")
+    add("--workers", metavar="N", type=positive(int), default=2, help="files that are read at once (default: 2)")
     options = parser.parse_args()
-    if options.serve == (options.file is not None) or (options.serve and options.csv):
-        parser.error("give FILE, --csv FILE or --serve")
+    if options.serve + options.listen + (options.file is not None) != 1 or (options.csv and options.file is None):
+        parser.error("give FILE, --csv FILE, --serve or --listen")
+    check_service_options(parser, options)
     if options.sheet is not None and not options.csv:
         parser.error("--sheet needs --csv")
     return options
@@ -87,6 +117,15 @@ def serve(limits: Limits) -> None:
         write(answer_to(line, limits) + b"\n")
 
 
+def open_listener(options: argparse.Namespace) -> socket.socket:
+    family = socket.AF_INET6 if options.host.version == 6 else socket.AF_INET
+    both = family == socket.AF_INET6 and options.host.is_unspecified
+    try:
+        return socket.create_server((str(options.host), options.port), family=family, dualstack_ipv6=both)
+    except OSError as error:
+        sys.exit(f"waggle-extract: cannot listen on port {options.port}: {error.strerror}")
+
+
 def print_file(options: argparse.Namespace, limits: Limits) -> None:
     path = options.file
     claimed = "html" if Path(path).suffix.lower() in (".html", ".htm", ".xhtml") else ""
@@ -110,6 +149,8 @@ def main() -> None:
     limits = Limits(options.timeout_seconds, options.memory_mb)
     if options.serve:
         serve(limits)
+    elif options.listen:
+        listen(open_listener(options), Service(text_answer, limits, options.api_key_file, options.workers))
     else:
         print_file(options, limits)
 

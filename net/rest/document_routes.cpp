@@ -201,6 +201,7 @@ answer get_backlog(document_context& c) {
 }  // namespace
 
 // clang-format off
+// NOLINTNEXTLINE(bugprone-throwing-static-initialization): the rows are consteval, so nothing runs at start.
 constinit const route_group<document_context> document_routes = {
     {"POST", "/collections/{name}/documents", needs::write, "batch_insert_texts", put_documents, "Put documents, which are embedded in the background",
      R"({"documents":[{"id":"bees.md","text":"# Bees\n\nWorkers fan the hive to cool it.","metadata":{"kind":"a"}}]})"},

@@ -210,6 +210,7 @@ answer files_config(file_context& c) {
 }  // namespace
 
 // clang-format off
+// NOLINTNEXTLINE(bugprone-throwing-static-initialization): the rows are consteval, so nothing runs at start.
 constinit const route_group<file_context> file_routes = {
     {"PUT", "/collections/{name}/files/{id}", needs::write, "insert_text", put_file, "Put a text, Markdown, PDF, Office or HTML file as a document", ""},
     {"POST", "/files/upload", needs::write, "upload_file", upload_file, "Put a file as a document, and wait until it is embedded", ""},

@@ -38,7 +38,7 @@ outcome<void> document_run::run(import_report& report) {
                    batches_, with_.node.retries()};
   for (const auto& [what, times] : warnings_) {
     const auto more = times.count > 1 ? " and " + std::to_string(times.count - 1) + " more" : "";
-    report.warnings.push_back(with_.files[times.first_file].path + more + ": " + what);
+    report.warnings.emplace_back(with_.files[times.first_file].path).append(more).append(": ").append(what);
     with_.io.err << "warning: " << printable(report.warnings.back()) << '\n';
   }
   return done;

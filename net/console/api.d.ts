@@ -18,6 +18,7 @@ declare namespace Api {
     status: string;
     indexing_status: { progress: number };
     embedding_provider: string;
+    text_analysis: { language: string };
     quantization: { type: string };
     hnsw: { m: number; ef_construction: number; ef_search: number };
     sharding: { shard_count: number };
@@ -26,6 +27,20 @@ declare namespace Api {
     updated_at: string;
   }
   type Collections = { collections: Collection[]; total: number };
+  type Provider = { name: string; dimension: number; default: boolean };
+
+  interface Document {
+    id: string;
+    status: "ready" | "pending" | "failed";
+    searchable: boolean;
+    chunks: number;
+    error?: string;
+    metadata?: Payload;
+    text?: string;
+  }
+  type Documents = { documents: Document[]; next_cursor?: string };
+  type DocumentPut = { changed: boolean; chunks_to_embed: number; warnings?: string[] };
+  type Backlog = { documents: number; chunks: number; failed: number; stalled?: string };
 
   interface Point {
     id: string;
@@ -44,7 +59,8 @@ declare namespace Api {
     payload_filter_evals: number;
     runs: { plan: string; rows: number; matches: number | null }[];
   }
-  type Found = { results: (Point & { score: number })[]; duration_ms?: number; trace?: Trace };
+  type Hit = Point & { score: number };
+  type Found = { results: Hit[]; duration_ms?: number; trace?: Trace };
 
   /** Beyond 2^53 it is raw JSON. */
   type GraphId = number | { rawJSON: string };

@@ -14,6 +14,7 @@ from mock_hub import bearer
 from npm_packages import installed
 
 HERE = pathlib.Path(__file__).resolve().parent
+SCREENSHOTS = HERE.parents[1] / "build" / "console-screenshots"
 MULTI_TENANT = {"auth.enabled": "true", "cluster.enabled": "true", "cluster.trust": "local", **NO_BLOCKS}
 ACME = "7c9e6679-7425-40de-944b-e07fc1f90ae7"
 BIRCH = "1b4e28ba-2fa1-41d2-883f-0016d3cca427"

@@ -1,15 +1,10 @@
 """The operator's pages on three nodes, and a picture of every page."""
 
-import shutil
-
 import pytest
 
-from console_world import ACME, BIRCH, CEDAR, LocalCluster, add_library, add_products, browse
-from node import REPOSITORY
+from console_world import ACME, BIRCH, CEDAR, SCREENSHOTS, LocalCluster, add_library, add_products, browse
 
 pytestmark = pytest.mark.full
-
-SCREENSHOTS = REPOSITORY / "build" / "console-screenshots"
 
 
 def test_operator_pages(make_node):
@@ -61,6 +56,5 @@ def test_every_page_fits_its_window(make_node):
     acme.ok("POST", "/hub/backups", {"name": "before the import", "format": "native"})
     acme.ok("PUT", "/hub/backups/schedule", {"daily_at": "03:30"})
     assert cluster.any().post("/cluster/backups").status == 202
-    shutil.rmtree(SCREENSHOTS, ignore_errors=True)
     credentials = {"login": cluster.login(), "tenant": ACME, "key": cluster.keys[ACME]}
     browse("pictures.everyPage", cluster.nodes[0], folder=str(SCREENSHOTS), **credentials)

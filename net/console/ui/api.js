@@ -11,13 +11,15 @@ export class ApiError extends Error {
    * @param {string} message
    * @param {string} [requestId]
    * @param {Record<string, unknown>} [details]
+   * @param {number} [retryAfter] seconds
    */
-  constructor(status, code, message, requestId = "", details = {}) {
+  constructor(status, code, message, requestId = "", details = {}, retryAfter = 0) {
     super(message);
     this.status = status;
     this.code = code;
     this.requestId = requestId;
     this.details = details;
+    this.retryAfter = retryAfter;
   }
 }
 
@@ -41,7 +43,8 @@ async function errorOf(response) {
   const wait = response.headers.get("Retry-After");
   const advice = wait && response.status === 429 ? ` (retry in ${wait} s)` : "";
   const details = isObject(body.details) ? body.details : {};
-  return new ApiError(response.status, String(body.code ?? ""), message + advice, response.headers.get("X-Correlation-ID") ?? "", details);
+  const requestId = response.headers.get("X-Correlation-ID") ?? "";
+  return new ApiError(response.status, String(body.code ?? ""), message + advice, requestId, details, Number(wait) || 0);
 }
 
 /**

@@ -14,6 +14,7 @@ const PATHS = {
   audit: "M5 3h10l4 4v14H5zM9 10h6M9 14h6M9 18h3",
   search: "M4 11a7 7 0 1 0 14 0 7 7 0 0 0-14 0M16 16l5 5",
   plot: "M4 4v16h16M9 15h.01M12 10h.01M16 13h.01M18 7h.01",
+  upload: "M12 15V4M7 9l5-5 5 5M4 15v5h16v-5",
   plus: "M12 5v14M5 12h14",
   close: "M6 6l12 12M18 6 6 18",
   menu: "M4 6h16M4 12h16M4 18h16",

@@ -81,7 +81,7 @@ async function enter(session) {
     const page = name ? pages.find((one) => one.name === name) : pages[0];
     document.title = `${segments[0] ?? page?.title ?? "Not available"} · Waggle`;
     const unavailable = () => emptyState("warning", "This page is not available", "It does not exist on this node, or your credential may not use it.");
-    frame.show(page, page ? page.render({ ...clients, who, access, actingFor, actFor, segments, query, signal }) : unavailable());
+    frame.show(page, page ? page.render({ ...clients, who, access, actingFor, actFor, segments, query, signal, sessionSignal: screenSignal }) : unavailable());
   }
 
   window.addEventListener("hashchange", showPage, { signal: screenSignal });

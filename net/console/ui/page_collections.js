@@ -1,11 +1,10 @@
 // The tenant's collections, and making a new one.
 import { collectionLink, describeSpace, vectorSpaces } from "./collection.js";
-import { formDialog } from "./dialogs.js";
 import { fill, h } from "./dom.js";
 import { bytes, count, plural, time } from "./format.js";
-import { codeArea, field, input, optionalNumber, select } from "./forms.js";
-import { parseField } from "./json.js";
+import { input } from "./forms.js";
 import { live } from "./live.js";
+import { createCollection } from "./new_collection.js";
 import { badge, card, createButton, emptyState, pageHeader, table, tags, tiles } from "./widgets.js";
 
 /** @import {Client} from "./api.js" */
@@ -22,35 +21,6 @@ async function loadCollections(api) {
     all.push(...page.collections);
     if (page.collections.length === 0 || all.length >= page.total) return all;
   }
-}
-
-/** @param {Client} api */
-function createCollection(api) {
-  const name = input({ required: true });
-  const description = input();
-  const dimension = input({ type: "number", min: 1, max: 65536, placeholder: "512" });
-  const metric = select([["cosine", "Cosine"], ["euclidean", "Euclidean"], ["dot", "Dot product"], ["manhattan", "Manhattan"]]);
-  const quantization = select([["none", "None"], ["sq8", "Scalar, 8 bits"], ["pq", "Product"], ["binary", "Binary"]]);
-  const named = codeArea({ placeholder: '{"image": {"dimension": 512}, "words": {"type": "sparse"}}' });
-  const submit = async () => {
-    /** @type {Api.Collection} */
-    const created = await api.post("/collections", {
-      name: name.value,
-      description: description.value,
-      dimension: optionalNumber(dimension),
-      metric: metric.value,
-      quantization: { type: quantization.value },
-      named_vectors: parseField("Named vectors", named.value),
-    });
-    location.hash = collectionLink(created.name);
-  };
-  const body = [
-    field("Name", name),
-    field("Description", description),
-    h("div", { class: "row" }, field("Dimension", dimension), field("Metric", metric), field("Quantization", quantization)),
-    field("Named vectors", named, "Optional JSON. With named vectors, a blank dimension means no default vector."),
-  ];
-  formDialog({ title: "New collection", body, verb: "Create", submit });
 }
 
 /** @param {Api.Collection[]} collections */
@@ -70,7 +40,7 @@ function collectionTable(collections) {
 /** @param {Api.Collection[]} collections */
 function overview(collections) {
   if (collections.length === 0)
-    return h("div", { class: "card" }, emptyState("collections", "No collections yet", "Create one here, or write points through the API."));
+    return h("div", { class: "card" }, emptyState("collections", "No collections yet", "Create one here and drop files into it, or write points through the API."));
   const list = h("div", {}, collectionTable(collections));
   const find = input({ type: "search", placeholder: "Find by name", "aria-label": "Find by name" });
   find.addEventListener("input", () => fill(list, collectionTable(collections.filter((one) => one.name.toLowerCase().includes(find.value.toLowerCase())))));
@@ -85,7 +55,8 @@ function overview(collections) {
 }
 
 /** @param {import("./pages.js").Context} context */
-export function collectionsPage({ api, who, signal }) {
-  const create = who.may("C", "create_collection") && createButton("New collection", () => createCollection(api));
-  return [pageHeader("Collections", "Browse, search and plot your points.", create), live(signal, () => loadCollections(api), overview).element];
+export function collectionsPage(context) {
+  const { api, who, signal } = context;
+  const create = who.may("C", "create_collection") && createButton("New collection", () => createCollection(context));
+  return [pageHeader("Collections", "Add documents, and browse, search and plot your points.", create), live(signal, () => loadCollections(api), overview).element];
 }

@@ -1,5 +1,6 @@
 // A collection's points, page by page.
 import { path } from "./api.js";
+import { collectionLink } from "./collection.js";
 import { h } from "./dom.js";
 import { filterField } from "./filter.js";
 import { count } from "./format.js";
@@ -43,7 +44,10 @@ export function pointsPage(context, collection) {
     if (points.length === 0 && before.length === 0)
       return applied
         ? emptyState("search", "No point matches the filter", "Values are case-sensitive, and a string does not match a number.")
-        : emptyState("collections", "No points yet", "Write points through the API, an SDK or wagglectl import.");
+        : emptyState("collections", "No points yet", [
+            h("a", { href: collectionLink(collection.name, "documents") }, "Add files"),
+            ", or write points through the API, an SDK or wagglectl import.",
+          ]);
     const shown = current.skipped + points.length;
     const pager = h(
       "footer",

@@ -7,6 +7,9 @@ import { count, milliseconds, plural } from "./format.js";
 import { checkbox, codeArea, field, form, input, optionalNumber, segmented, select, submitButton } from "./forms.js";
 import { icon } from "./icons.js";
 import { parseField } from "./json.js";
+import { live } from "./live.js";
+import { matcher } from "./matching_words.js";
+import { passages, score, textOf } from "./passages.js";
 import { loadPoint, openPoint, pointColumns } from "./point.js";
 import { card, copyButton, emptyState, loadingState, table, tiles } from "./widgets.js";
 
@@ -56,23 +59,24 @@ function asCurl(route, body, { api, actingFor }) {
  * The form's controls, and the request that they describe.
  * @param {Context} context
  * @param {Api.Collection} collection
+ * @param {boolean} hasTexts
  */
-function searchControls({ api, who, query }, collection) {
+function searchControls({ api, who, query }, collection, hasTexts) {
   const spaces = vectorSpaces(collection);
   const sparseSpaces = spaces.filter((space) => space.type === "sparse");
   /** @type {[mode: string, label: string, name: string][]} */
-  const allModes = [["vector", "Vector", "search"], ["like", "Similar", "search"], ["text", "Text", "search_semantic"], ["hybrid", "Hybrid", "search_hybrid"]];
+  const allModes = [["text", "Text", "search_semantic"], ["vector", "Vector", "search"], ["like", "Similar", "search"], ["hybrid", "Hybrid", "search_hybrid"]];
   const modes = allModes.filter(([, , name]) => who.may("R", name));
   const hasModel = collection.embedding_provider !== "bm25";
   // A key that has only the function of a text or hybrid search is limited to their compatibility routes.
   const mayQuery = who.may("R", "search");
-  const firstMode = hasModel && who.may("R", "search_semantic") ? "text" : (modes[0]?.[0] ?? "vector");
+  const firstMode = modes.find(([one]) => hasTexts || one !== "text")?.[0] ?? "text";
   let mode = query.has("like") ? "like" : firstMode;
   const hasText = () => mode === "text" || mode === "hybrid";
 
   const using = select(spaceOptions(spaces), query.get("using") ?? "");
   const sparseUsing = select(spaceOptions(sparseSpaces));
-  const text = input({ type: "search", placeholder: 'words, "a phrase" or a prefix*' });
+  const text = input({ type: "search", placeholder: 'words, "a phrase" or a prefix*', value: query.get("text") ?? "" });
   const like = input({ required: true, value: query.get("like") ?? "" });
   const vector = codeArea({});
   const sparse = codeArea({ rows: 2, placeholder: EXAMPLES.sparse });
@@ -157,34 +161,49 @@ function searchControls({ api, who, query }, collection) {
     h("div", { class: "row" }, field("Group by", groupBy), field("Diversity", diversity)),
     h("div", { class: "actions" }, checkbox("Rerank", rerank), checkbox("Exact", exact), explainBox),
   ];
-  return { elements, request };
+  return { elements, request, queryText: () => (hasText() ? text.value : "") };
 }
 
 /**
  * @param {Context} context
  * @param {Api.Collection} collection
+ * @param {boolean} hasTexts
  */
-export function searchPage(context, collection) {
-  const controls = searchControls(context, collection);
+function playground(context, collection, hasTexts) {
+  const controls = searchControls(context, collection, hasTexts);
   const idle = () => h("div", { class: "card" }, emptyState("search", "Run a search", "The results appear here. Ctrl+Enter searches from any field."));
   const output = h("div", { class: "stack" }, idle());
 
-  /** @param {Api.Found} found */
-  function results({ results: hits, duration_ms: duration, trace }) {
-    const columns = pointColumns(hits, 4, (id) => openPoint(context, collection, id, () => panel.requestSubmit()));
-    const body =
-      hits.length > 0
-        ? table(hits, [["Score", (hit) => h("span", { class: "score", title: hit.score }, hit.score.toFixed(4))], ...columns])
-        : emptyState("search", "No results", "No point matches the query, the filter and the minimum score.");
+  let view = "passages";
+
+  /**
+   * @param {Api.Found} found
+   * @param {string} queryText
+   */
+  function results({ results: hits, duration_ms: duration, trace }, queryText) {
+    const open = (/** @type {string} */ id) => openPoint(context, collection, id, () => panel.requestSubmit());
+    const isReadable = hits.some(textOf);
+    const body = h("div");
+    const show = (/** @type {string} */ chosen) => {
+      view = chosen;
+      if (hits.length === 0) fill(body, emptyState("search", "No results", "No point matches the query, the filter and the minimum score."));
+      else if (isReadable && view === "passages") fill(body, passages(hits, matcher(queryText, collection.text_analysis.language), open));
+      else fill(body, table(hits, [["Score", score], ...pointColumns(hits, 4, open)]));
+    };
+    show(view);
     const summary = h("span", { role: "status" }, `${plural(hits.length, "result")} in ${milliseconds(duration ?? trace?.total_ms ?? 0)}`);
-    return [card("Results", body, summary), trace && explanation(trace)];
+    const views = isReadable && segmented("Show as", [["passages", "Passages"], ["table", "Table"]], view, show);
+    return [card("Results", body, [summary, views]), trace && explanation(trace)];
   }
 
   async function search() {
     fill(output, h("div", { class: "card" }, loadingState()));
     try {
+      const queryText = controls.queryText();
       const [route, body] = await controls.request();
-      fill(output, results(await context.api.post(route, body)), asCurl(route, body, context));
+      fill(output, results(await context.api.post(route, body), queryText), asCurl(route, body, context));
+      // In a narrow window the results are below the form, out of sight.
+      if (output.offsetTop > panel.offsetTop) output.scrollIntoView();
     } catch (error) {
       fill(output, idle());
       throw error;
@@ -193,6 +212,27 @@ export function searchPage(context, collection) {
 
   const panel = form("card padded stack", search, controls.elements, submitButton([icon("search"), "Search"]));
   // A form submits only once it is in the document.
-  if (context.query.has("like")) queueMicrotask(() => panel.requestSubmit());
+  if (context.query.has("like") || context.query.has("text")) queueMicrotask(() => panel.requestSubmit());
   return h("div", { class: "playground" }, panel, output);
+}
+
+/**
+ * Whether the search opens on Text. Without a model, the first point tells.
+ * @param {Context} context
+ * @param {Api.Collection} collection
+ */
+async function holdsTexts({ api, who, query }, collection) {
+  if (query.has("text") || collection.embedding_provider !== "bm25") return true;
+  if (query.has("like") || !who.may("R", "list_vectors")) return false;
+  /** @type {Api.Points | undefined} */
+  const page = await api.get(path`/collections/${collection.name}/vectors`, { limit: 1, include_vectors: false }).catch(() => undefined);
+  return page?.vectors.every(textOf) ?? false;
+}
+
+/**
+ * @param {Context} context
+ * @param {Api.Collection} collection
+ */
+export function searchPage(context, collection) {
+  return live(context.signal, () => holdsTexts(context, collection), (hasTexts) => playground(context, collection, hasTexts)).element;
 }

@@ -39,6 +39,7 @@ export function settingsPage({ api, who }, collection) {
     ["ef_search", hnsw.ef_search ? count(hnsw.ef_search) : "Automatic"],
     ["Quantization", collection.quantization.type],
     ["Embedding provider", collection.embedding_provider],
+    ["Language", sentenceCase(collection.text_analysis.language)],
   ]);
   const storage = properties([
     ["Shards", count(collection.sharding.shard_count)],

@@ -4,6 +4,7 @@ import { collectionFrame } from "./collection.js";
 import { auditPage } from "./page_audit.js";
 import { backupsPage } from "./page_backups.js";
 import { collectionsPage } from "./page_collections.js";
+import { documentsPage } from "./page_documents.js";
 import { graphPage } from "./page_graph.js";
 import { jobsPage } from "./page_jobs.js";
 import { keysPage } from "./page_keys.js";
@@ -32,6 +33,7 @@ import { SHORT_DEADLINE } from "./session.js";
  * @property {string[]} segments of the address, after the page's name
  * @property {URLSearchParams} query
  * @property {AbortSignal} signal aborted when the page is left
+ * @property {AbortSignal} sessionSignal aborted on signing out, and when an operator opens or leaves a tenant
  * @property {() => unknown} [recount] updates the header of a collection
  */
 
@@ -71,6 +73,7 @@ export async function probeAccess(who, api, operatorApi) {
 /** @type {import("./collection.js").Tab[]} */
 const COLLECTION_TABS = [
   { name: "points", title: "Points", functions: ["list_vectors"], render: pointsPage },
+  { name: "documents", title: "Documents", functions: ["list_vectors"], render: documentsPage },
   { name: "search", title: "Search", functions: ["search", "search_semantic", "search_hybrid"], render: searchPage },
   { name: "plot", title: "Plot", functions: ["list_vectors"], render: plotPage },
   { name: "settings", title: "Settings", functions: ["get_collection_info"], render: settingsPage },

@@ -93,7 +93,7 @@ export function tiles(figures) {
 
 const TONES = {
   good: ["active", "ready", "healthy", "completed", "connected", "leader"],
-  busy: ["running", "indexing", "creating", "joining", "syncing"],
+  busy: ["running", "indexing", "creating", "joining", "syncing", "pending"],
   warn: ["degraded", "draining", "deprecated", "lagging", "paused", "suspended"],
   bad: ["down", "failed", "corrupt", "unhealthy", "disconnected", "quarantined", "differs"],
 };

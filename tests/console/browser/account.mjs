@@ -109,6 +109,9 @@ export async function readOnlyUser(ui, { login }) {
   await ui.click("Point 1");
   await page.getByRole("link", { name: "Find similar" }).waitFor();
   assert.equal(await page.getByRole("button", { name: /Edit|Delete/ }).count(), 0);
+  await ui.open("#/collections/articles/documents");
+  await ui.showsText(/No documents yet/);
+  assert.equal(await page.getByRole("button", { name: /Choose/ }).count(), 0);
   await ui.open("#/keys");
   await ui.showsText(/This page is not available/);
 

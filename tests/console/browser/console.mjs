@@ -98,6 +98,12 @@ export class Console {
     return shows(() => this.column(title, within), expected);
   }
 
+  /** The ids of a search's results, as passages or in a table. */
+  showsResults(expected) {
+    const points = this.card("Results").getByRole("button", { name: /^Point / });
+    return shows(() => points.evaluateAll((all) => all.map((one) => one.ariaLabel.slice("Point ".length))), expected);
+  }
+
   /** Anywhere on the page, with each run of white space as one space. */
   showsText(pattern) {
     return shows(async () => (await this.page.locator("body").innerText()).replace(/\s+/g, " "), pattern);

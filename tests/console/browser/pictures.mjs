@@ -8,25 +8,28 @@ const VIEWS = [
   ["light", "light", { width: 1280, height: 800 }],
 ];
 
+/** Also checks that the page shows no error, labels its controls and fits each window. */
+export async function takePictures(ui, folder, name, ready) {
+  const { page } = ui;
+  await ui.showsText(ready);
+  await shows(() => page.locator(".loading, [aria-busy]").count(), 0);
+  assert.deepEqual(await page.getByRole("alert").allInnerTexts(), [], name);
+  const unlabelled = await page.locator("input, select, textarea, button").evaluateAll((controls) =>
+    controls.filter((one) => !one.ariaLabel && one.labels.length === 0 && !(one.matches("button") && one.textContent)).map((one) => one.className + one.tagName),
+  );
+  assert.deepEqual(unlabelled, [], name);
+  await page.mouse.move(0, 0);
+  for (const [view, colorScheme, size] of VIEWS) {
+    await page.emulateMedia({ colorScheme });
+    await page.setViewportSize(size);
+    await page.screenshot({ path: `${folder}/${name}-${view}.png`, fullPage: view === "narrow" && (await page.getByRole("dialog").count()) === 0 });
+    assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), size.width, `${name} in ${view}`);
+  }
+}
+
 export async function everyPage(ui, { login, tenant, key, folder }) {
   const { page } = ui;
-
-  async function picture(name, ready) {
-    await ui.showsText(ready);
-    await shows(() => page.locator(".loading, [aria-busy]").count(), 0);
-    assert.deepEqual(await page.getByRole("alert").allInnerTexts(), [], name);
-    const unlabelled = await page.locator("input, select, textarea, button").evaluateAll((controls) =>
-      controls.filter((one) => !one.ariaLabel && one.labels.length === 0 && !(one.matches("button") && one.textContent)).map((one) => one.className + one.tagName),
-    );
-    assert.deepEqual(unlabelled, [], name);
-    await page.mouse.move(0, 0);
-    for (const [view, colorScheme, size] of VIEWS) {
-      await page.emulateMedia({ colorScheme });
-      await page.setViewportSize(size);
-      await page.screenshot({ path: `${folder}/${name}-${view}.png` });
-      assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), size.width, `${name} in ${view}`);
-    }
-  }
+  const picture = (name, ready) => takePictures(ui, folder, name, ready);
 
   async function visit(name, address, ready) {
     await ui.open(`#/${address}`);

@@ -139,14 +139,18 @@ export async function collectionsAndPoints(ui, { music }) {
 export async function search(ui, { vector, expected }) {
   const finds = async (ids) => {
     await ui.click("Search");
-    await ui.showsColumn("ID", ids);
+    await ui.showsResults(ids);
   };
   await ui.open("#/collections/articles/search");
+  await ui.page.getByRole("radio", { name: "Text", checked: true }).waitFor();
+  await ui.click("Vector", "radio");
   await ui.fill("Query vector", "[1, 2]");
   await ui.click("Search");
   await ui.showsError(/32/);
   await ui.fill("Query vector", JSON.stringify(vector));
   await finds(expected.byVector);
+  await ui.click("Table", "radio");
+  await ui.showsColumn("ID", expected.byVector);
 
   await ui.click("Add condition");
   await ui.fill("Payload field", "year");
@@ -218,7 +222,7 @@ export async function texts(ui, { folder }) {
   ]) {
     await change();
     await ui.click("Search");
-    await ui.showsColumn("ID", ids);
+    await ui.showsResults(ids);
   }
   await ui.page.screenshot({ path: `${folder}/text-search.png` });
 }

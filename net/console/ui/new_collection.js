@@ -1,0 +1,81 @@
+// The dialog that creates a collection.
+import { unlessRefused } from "./api.js";
+import { collectionLink } from "./collection.js";
+import { formDialog } from "./dialogs.js";
+import { fill, h } from "./dom.js";
+import { sentenceCase } from "./format.js";
+import { codeArea, field, input, optionalNumber, select } from "./forms.js";
+import { parseField } from "./json.js";
+
+/** @import {Context} from "./pages.js" */
+
+const LANGUAGES = `arabic armenian basque catalan danish dutch english finnish french german greek hindi hungarian indonesian irish italian korean
+  lithuanian nepali norwegian portuguese romanian russian serbian spanish swedish tamil turkish yiddish none`.split(/\s+/);
+
+/**
+ * The choice of a provider. Until the node has listed them, or if the key may not ask, it offers only the default.
+ * @param {Context} context
+ * @param {HTMLInputElement} dimension is the model's, if there is one
+ */
+function modelChoice({ api, who }, dimension) {
+  const control = select([["", "The node's default"]]);
+  const hint = h("span", {}, "A model lets you search texts by meaning.");
+  /** @type {Api.Provider[]} */
+  let providers = [];
+  const hasModel = () => control.value !== "" && control.value !== "bm25";
+  const showDimension = () => {
+    dimension.disabled = hasModel();
+    if (hasModel()) dimension.value = "";
+    dimension.placeholder = String(providers.find(({ name }) => name === control.value)?.dimension ?? "");
+  };
+  control.addEventListener("change", showDimension);
+
+  async function load() {
+    /** @type {{providers: Api.Provider[]} | undefined} */
+    const stats = await unlessRefused(api.get("/stats"));
+    if (!stats) return;
+    providers = stats.providers;
+    const label = (/** @type {string} */ name) => (name === "bm25" ? "None: words only, or your own vectors" : name);
+    fill(control, providers.map((one) => h("option", { value: one.name, selected: one.default }, label(one.name))));
+    if (providers.every(({ name }) => name === "bm25")) hint.append(" This node has none: see embedding.providers_file.");
+    showDimension();
+  }
+  if (who.may("R", "get_database_stats")) load().catch((error) => fill(hint, `The models could not be listed: ${error.message}`));
+  return { element: field("Embedding model", control, hint), read: () => control.value || undefined, hasModel };
+}
+
+/** @param {Context} context */
+export function createCollection(context) {
+  const name = input({ required: true });
+  const description = input();
+  const dimension = input({ type: "number", min: 1, max: 65536 });
+  const model = modelChoice(context, dimension);
+  const language = select(LANGUAGES.map((one) => [one, one === "none" ? "Other: no stemming" : sentenceCase(one)]), "english");
+  const metric = select([["cosine", "Cosine"], ["euclidean", "Euclidean"], ["dot", "Dot product"], ["manhattan", "Manhattan"]]);
+  const quantization = select([["none", "None"], ["sq8", "Scalar, 8 bits"], ["pq", "Product"], ["binary", "Binary"]]);
+  const named = codeArea({ rows: 2, placeholder: '{"image": {"dimension": 512}, "words": {"type": "sparse"}}' });
+  const submit = async () => {
+    /** @type {Api.Collection} */
+    const created = await context.api.post("/collections", {
+      name: name.value,
+      description: description.value,
+      embedding_provider: model.read(),
+      // A cluster refuses any choice, also of the default, until all its nodes are upgraded.
+      text_analysis: language.value === "english" ? undefined : { language: language.value },
+      dimension: optionalNumber(dimension),
+      metric: metric.value,
+      quantization: { type: quantization.value },
+      named_vectors: parseField("Named vectors", named.value),
+    });
+    location.hash = collectionLink(created.name, model.hasModel() && context.who.may("R", "list_vectors") ? "documents" : "");
+  };
+  const body = [
+    field("Name", name),
+    field("Description", description),
+    model.element,
+    field("Language", language, "A search by words finds their other forms in this language."),
+    h("div", { class: "row" }, field("Dimension", dimension), field("Metric", metric), field("Quantization", quantization)),
+    field("Named vectors", named, "Optional JSON. With named vectors, a blank dimension means no default vector."),
+  ];
+  formDialog({ title: "New collection", body, verb: "Create", submit });
+}

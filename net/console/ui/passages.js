@@ -1,0 +1,67 @@
+// Search results as passages to read: each one's source, and its whole text with the query's words marked.
+import { h } from "./dom.js";
+import { shortened } from "./format.js";
+import { asText, member } from "./json.js";
+import { button } from "./widgets.js";
+
+/** @typedef {(text: string) => [start: number, end: number][]} Matcher */
+
+/** A text that is longer than any chunk scrolls in its own box. */
+const LONG_CHARACTERS = 8000;
+
+/** @param {Api.Point} point */
+export function textOf(point) {
+  const content = member(point.payload, "content");
+  return typeof content === "string" ? content.replace(/^\s*\n/, "").trimEnd() : "";
+}
+
+/** @param {Api.Hit} hit */
+export function score(hit) {
+  return h("span", { class: "score", title: hit.score }, hit.score.toFixed(4));
+}
+
+/**
+ * @param {string} text
+ * @param {Matcher} matches
+ */
+function marked(text, matches) {
+  let at = 0;
+  const pieces = matches(text).flatMap(([start, end]) => {
+    const before = text.slice(at, start);
+    at = end;
+    return [before, h("mark", {}, text.slice(start, end))];
+  });
+  return [...pieces, text.slice(at)];
+}
+
+/**
+ * @param {Api.Hit} hit
+ * @param {Matcher} matches
+ * @param {(id: string) => void} open
+ */
+function passage(hit, matches, open) {
+  const fact = (/** @type {string} */ name) => shortened(asText(member(hit.payload, name) ?? ""), 300);
+  const file = fact("file_path") || fact("parent_id") || hit.id;
+  const title = fact("title") || file;
+  // The lines of a file with pages are those of its extracted text, which nobody can look up.
+  const place = fact("page") ? `Page ${fact("page")}` : fact("line") && `Line ${fact("line")}`;
+  const source = [title !== file && file, place, fact("heading")].filter(Boolean).join(" · ");
+  const text = textOf(hit);
+  const isLong = text.length > LONG_CHARACTERS;
+  const details = button("Point", () => open(hit.id), { class: "link", title: hit.id, "aria-label": `Point ${hit.id}` });
+  return h(
+    "li",
+    {},
+    h("header", {}, h("div", {}, h("h3", {}, title), source && h("p", { class: "source" }, source)), score(hit), details),
+    text ? h("p", { class: isLong ? "prose long" : "prose", tabindex: isLong && 0 }, marked(text, matches)) : h("p", { class: "muted" }, "This point has no text."),
+  );
+}
+
+/**
+ * @param {Api.Hit[]} hits
+ * @param {Matcher} matches
+ * @param {(id: string) => void} open shows a point
+ */
+export function passages(hits, matches, open) {
+  return h("ol", { class: "passages" }, hits.map((hit) => passage(hit, matches, open)));
+}

@@ -4,7 +4,9 @@ import pytest
 
 from console_world import SCREENSHOTS, browse
 from document_library import Library, SwitchedModel
+from extractor_service import ExtractorService
 from model_server import providers_setting
+from tiny_pdf import lines, pdf
 
 pytestmark = pytest.mark.full
 
@@ -87,6 +89,21 @@ def test_files_are_found_by_their_words_without_a_model(node):
     browse("documents.withoutModel", node)
     assert node.client().ok("GET", "/collections/zeitung")["text_analysis"]["language"] == "german"
     assert "heading" not in node.client().ok("GET", "/collections/zeitung/vectors/run.py")["payload"]
+
+
+def test_the_node_extracts_pdf_and_html(make_node, tmp_path):
+    files = {
+        "hive.PDF": pdf(lines(700, "Workers fan the hive."), lines(700, "Scouts dance."), title="Hive manual"),
+        "wax.html": "<title>Wax</title><p>Young workers build the <b>comb</b>.</p>",
+        "broken.docx": b"PK\3\4\xff",
+    }
+    with ExtractorService(tmp_path) as extractor:
+        node = make_node(providers_setting(tmp_path, extractor.provider())).start()
+        library = Library(node.client()).create(embedding_provider="bm25")
+        browse("documents.extractedFiles", node, manuals=write_folder(tmp_path / "manuals", files))
+    page = library.get("manuals/wax.html")
+    assert page["metadata"]["title"] == "Wax"
+    assert "Young workers" in page["text"] and "<p>" not in page["text"]
 
 
 def test_marked_words(node):

@@ -50,7 +50,7 @@ async function errorOf(response) {
 /**
  * @typedef {object} Options
  * @property {Record<string, string | number | boolean | undefined>} [query]
- * @property {unknown} [body]
+ * @property {unknown} [body] a Blob is sent as it is, and anything else as JSON
  * @property {Record<string, string>} [headers]
  * @property {(text: string) => unknown} [parse]
  * @property {boolean} [outlivesPage] true by default for all but a GET, so that a change is never aborted
@@ -78,14 +78,15 @@ export class Client {
     const url = new URL("." + route, root);
     for (const [name, value] of Object.entries({ ...query, user_id: actingFor }))
       if (value !== undefined) url.searchParams.set(name, String(value));
+    const isFile = body instanceof Blob;
     const request = new Request(url, {
       method,
       headers: {
         ...headers,
         ...(token && { Authorization: `Bearer ${token}` }),
-        ...(body !== undefined && { "Content-Type": "application/json" }),
+        ...(body !== undefined && { "Content-Type": isFile ? "application/octet-stream" : "application/json" }),
       },
-      body: JSON.stringify(body),
+      body: isFile ? body : JSON.stringify(body),
       cache: "no-store",
       redirect: "error",
       signal: outlivesPage ? undefined : signal,

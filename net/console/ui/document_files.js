@@ -1,4 +1,4 @@
-// Puts one file as a document, with the id and the payload that `wagglectl import` gives it.
+// Puts one file as a document, under the id that `wagglectl import` gives it. The browser decodes texts, and the node extracts the rest.
 import { path } from "./api.js";
 
 /** @import {PickedFile} from "./picked_files.js" */
@@ -8,7 +8,7 @@ const PLAIN = /\.(txt|text|rst)$/i;
 const EXTRACTED = /\.(pdf|docx|pptx|xlsx|html?|xhtml)$/i;
 const TEXT_BYTES_MAX = 16 * 2 ** 20;
 
-export const FORMATS = "Markdown and text";
+export const FORMATS = "PDF, DOCX, PPTX, XLSX, HTML, Markdown and text";
 
 /**
  * A file of another type is read as plain text only if it was picked by itself, not with its folder.
@@ -51,7 +51,7 @@ function titleOf(text) {
 export async function putFile(api, collection, { path: name, open }) {
   const id = name.replaceAll("#", "%23");
   const file = await open();
-  if (EXTRACTED.test(name)) throw new Error("The console cannot read this format. Load the file with wagglectl import.");
+  if (EXTRACTED.test(name)) return api.send("PUT", path`/collections/${collection}/files/${id}`, { body: file });
   if (file.size > TEXT_BYTES_MAX) throw new Error("A document has at most 16 MiB of text. Split the file.");
   const { text, warnings } = decode(new Uint8Array(await file.arrayBuffer()));
   if (text.includes("\0")) throw new Error(`This is not a text file. The console reads ${FORMATS}.`);

@@ -18,8 +18,9 @@ function outcome({ stored, unchanged, rejected, cancelled, skipped }) {
 
 /** @param {Uploads["report"]} report */
 function notes({ rejected, warnings, skipped }) {
+  // The node's refusal of a file begins with its name, which the note shows already.
   /** @type {(name: string, message: string, tone: string) => HTMLElement} */
-  const note = (name, message, tone) => h("li", { class: tone }, h("strong", {}, name), " ", h("span", {}, message));
+  const note = (name, message, tone) => h("li", { class: tone }, h("strong", {}, name), " ", h("span", {}, message.replace(`'${name}': `, "")));
   const shown = [
     ...rejected.slice(0, NOTES_MAX).map(({ file, message }) => note(file.path, message, "bad")),
     ...warnings.slice(0, NOTES_MAX).map(({ file, message }) => note(file.path, message, "warn")),

@@ -124,11 +124,26 @@ export async function withoutModel(ui) {
   await pick(ui, "Choose files", [textFile("haus.txt", utf16)]);
   await ui.showsText(/0 files stored, 1 unchanged/);
 
+  await pick(ui, "Choose files", [textFile("seite.html", "<p>Haus</p>")]);
+  await ui.showsText(/1 rejected seite.html This node has no extractor.*waggle-extract --listen/);
+
   await ui.follow("Search");
   await ui.fill("Query text", "Haus");
   await ui.click("Search");
   await ui.showsResults(["haus.txt"]);
   assert.deepEqual(await page.locator("mark").allTextContents(), ["Häuser"]);
+}
+
+export async function extractedFiles(ui, { manuals }) {
+  await ui.open("#/collections/docs/documents");
+  await drop(ui, [manuals]);
+  await ui.showsText(/2 files stored, 1 rejected manuals\/broken.docx [^']/);
+  await ui.showsColumn("Document", ["manuals/hive.PDF", "manuals/wax.html"]);
+  await ask(ui, "dancing");
+  const results = ui.card("Results");
+  assert.deepEqual(await results.getByRole("listitem").getByRole("heading").allTextContents(), ["Hive manual"]);
+  assert.equal(await results.locator(".source").textContent(), "manuals/hive.PDF · Page 2");
+  assert.deepEqual(await results.locator("mark").allTextContents(), ["dance"]);
 }
 
 export async function markedWords(ui, { cases }) {

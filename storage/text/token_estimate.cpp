@@ -16,6 +16,11 @@ class token_meter {
     if (c >= 0x80) return price_of_multibyte(c);
     if (is_digit(c)) return is_digit(before) ? eighths / 2 : eighths;
     if (!is_lower(c) && !is_upper(c)) return price_of_other(c);
+    return price_of_letter(before, c) + surcharge_in_name(before);
+  }
+
+ private:
+  std::size_t price_of_letter(unsigned char before, unsigned char c) {
     const bool continues = is_upper(before) || (is_lower(before) && is_lower(c));
     letters_ = continues ? letters_ + 1 : 1;
     if (!continues) return eighths;
@@ -24,8 +29,16 @@ class token_meter {
     if (letters_ <= whole_letters) return is_upper(c) ? 1 : 0;
     return letters_ <= long_letters ? 2 : 4;
   }
-
- private:
+  /// A vocabulary lacks most parts of identifiers and paths, such as those of `os.getcwd`, and spells them in pieces.
+  std::size_t surcharge_in_name(unsigned char before) {
+    constexpr std::string_view joiners = "_.(/-";
+    constexpr std::size_t free_letters = 2, surcharge = 3;
+    if (!is_lower(before) && !is_upper(before))
+      name_letters_ = joiners.find(static_cast<char>(before)) == std::string_view::npos ? 0 : 1;
+    else if (name_letters_ != 0)
+      ++name_letters_;
+    return name_letters_ > free_letters ? surcharge : 0;
+  }
   static bool is_digit(unsigned char c) { return c >= '0' && c <= '9'; }
   static bool is_lower(unsigned char c) { return c >= 'a' && c <= 'z'; }
   static bool is_upper(unsigned char c) { return c >= 'A' && c <= 'Z'; }
@@ -38,6 +51,7 @@ class token_meter {
 
   unsigned char last_ = ' ';
   std::size_t letters_ = 0;
+  std::size_t name_letters_ = 0;
 };
 
 }  // namespace

@@ -60,6 +60,9 @@ TEST_CASE("a chunk has the headings that it stands under") {
   CHECK(model_inputs(rst, 1000, text_syntax::plain) ==
         texts{"Title\n\none", "Title > Part\n\n# comment", "Title > Next\n\ntwo"});
   CHECK(model_inputs("= Book\n\n== Part\none") == texts{"Book > Part\n\none"});
+  CHECK(model_inputs("= A\n\n[source,sh]\n----\n# root\nls\n----\n\n== B\none") ==
+        texts{"A\n\n[source,sh]\n----\n# root\nls\n----", "A > B\n\none"});
+  CHECK(model_inputs("# A\n<!--\n# hidden\n-->\n## B\none") == texts{"A\n\n<!--\n# hidden\n-->", "A > B\n\none"});
   CHECK(model_inputs("---\ntitle: x\n---\nBody") == texts{"Body"});
   CHECK(model_inputs("---\ntitle: x\n---\n").size() == 1);
 }
@@ -115,4 +118,10 @@ TEST_CASE("only long data URIs are left out") {
   CHECK(without_inline_data("a ![](data:image/png;base64," + data + ") b") == "a ![](data:image/png;base64,\u2026) b");
   for (const auto& kept : {"data:text/plain;base64," + data.substr(1), "x;base64," + data})
     CHECK(without_inline_data(kept) == kept);
+}
+
+TEST_CASE("the token estimate covers identifiers, which a vocabulary spells in pieces") {
+  // The count is that of the tokenizer of all-MiniLM-L6-v2.
+  CHECK(estimate_tokens("os.getcwd(), os.fchdir(), sys.getrefcount()") >= 25);
+  CHECK(estimate_tokens("Bees make honey from nectar.") <= 7);
 }

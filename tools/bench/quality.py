@@ -2,6 +2,7 @@
 
 The references use nothing of the node. BENCH_ROWS (default 20,000) is the number of definitions, BENCH_QUERIES (500)
 that of the example sentences, and BENCH_MODES selects among words,vectors,hybrid,reranked.
+A second task, on manuals, is in support/manuals_quality.py; BENCH_TASKS selects among wordnet,manuals.
 """
 
 import contextlib
@@ -17,7 +18,7 @@ from typing import Any
 
 import numpy
 from numpy.typing import NDArray
-from support import harness, pypi, relevance
+from support import harness, manuals_quality, pypi, relevance
 from support.embedder import BATCH, Embedder, running_embedder
 from support.relevance import K, Ranking, Task
 from support.report import Report
@@ -129,7 +130,7 @@ def compare(report: Report, mode: str, ours: list[Ranking], reference: list[Rank
     return within
 
 
-def main() -> None:
+def wordnet() -> None:
     modes = os.environ.get("BENCH_MODES", ",".join(REQUESTS)).split(",")
     if not set(modes) <= REQUESTS.keys():
         sys.exit(f"BENCH_MODES takes some of {','.join(REQUESTS)}")
@@ -159,6 +160,15 @@ def main() -> None:
     verdict = f"missed by {', '.join(missed)}" if missed else f"met by {', '.join(modes)}"
     report.note(f"within {TOLERANCE} of the reference: {verdict}")
     report.write()
+
+
+def main() -> None:
+    tasks = {"wordnet": wordnet, "manuals": manuals_quality.run}
+    chosen = os.environ.get("BENCH_TASKS", ",".join(tasks)).split(",")
+    if not set(chosen) <= tasks.keys():
+        sys.exit(f"BENCH_TASKS takes some of {','.join(tasks)}")
+    for name in chosen:
+        tasks[name]()
 
 
 if __name__ == "__main__":

@@ -18,8 +18,8 @@ BATCH = 128
 
 
 class Embedder:
-    def __init__(self, url: str, model: str, reranker: str | None) -> None:
-        self.url, self.model, self.reranker = url, model, reranker
+    def __init__(self, url: str, model: str, reranker: str | None, pid: int) -> None:
+        self.url, self.model, self.reranker, self.pid = url, model, reranker, pid
 
     def post(self, path: str, body: dict[str, Any]) -> Any:
         with contextlib.closing(http.client.HTTPConnection(self.url.removeprefix("http://"), timeout=600)) as link:
@@ -54,6 +54,6 @@ def running_embedder(model: str, reranker: str | None = None) -> Iterator[Embedd
             line = process.stdout.readline()
             if not line.startswith("listening on "):
                 sys.exit("the embedder ended while starting")
-            yield Embedder(line.split()[-1], model, reranker)
+            yield Embedder(line.split()[-1], model, reranker, process.pid)
         finally:
             process.terminate()

@@ -49,6 +49,7 @@ void write_manifest(json_writer& w, const pending_manifest& manifest) {
     w.begin_array().value(run.index).value(run.current_index).value(run.count).end_array();
   w.end_array();
   if (!manifest.error.empty()) w.member("error", manifest.error);
+  if (!manifest.replaces.empty()) w.member("replaces", manifest.replaces);
 }
 
 std::vector<kept_run> runs_in(json_value list) {
@@ -155,7 +156,8 @@ std::optional<pending_manifest> manifest_in(std::string_view payload) {
                           text_in(staged["digest"]),
                           paged,
                           runs_in(staged["kept"]),
-                          text_in(staged["error"])};
+                          text_in(staged["error"]),
+                          text_in(staged["replaces"])};
 }
 
 std::optional<published_version> version_in(std::string_view payload, bool paged) {

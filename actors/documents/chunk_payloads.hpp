@@ -36,7 +36,8 @@ struct pending_manifest {
   std::string text_digest;
   bool paged = false;
   std::vector<kept_run> kept;
-  std::string error;  ///< why it has failed
+  std::string error;          ///< why it has failed
+  std::string replaces = {};  ///< a digest of the points that had its id when it was put, and were no document
 };
 
 /// A stored point of a document. Nothing is trusted: a client can edit a payload, or upload one in a backup.

@@ -58,6 +58,9 @@ result<whole_document> whole_of(const stored_document& stored) {
     const auto chunks = pending_chunks(stored);
     if (!chunks.empty()) whole.text.emplace();
     for (const auto& chunk : chunks) whole.text->append(chunk.content);
+  } else if (whole.searchable && whole.chunks != stored.current.size()) {
+    whole.status = document_status::failed;
+    whole.error = "Some of its chunks were deleted; put it again";
   } else if (whole.searchable) {
     whole.text.emplace();
     for (const auto& chunk : stored.current) whole.text->append(chunk.content);

@@ -53,7 +53,7 @@ struct document_summary {
 
 struct whole_document : document_summary {
   std::size_t chunks_to_embed = 0;
-  std::optional<std::string> text;  ///< none if chunks of a pending version are missing
+  std::optional<std::string> text;  ///< none if chunks are missing
 };
 /// Waits up to `wait_ms` while it is pending. VECTOR_NOT_FOUND.
 reply<whole_document> get_document(ops::context& c, const std::string& collection, const std::string& id, int wait_ms);

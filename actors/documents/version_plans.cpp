@@ -28,6 +28,21 @@ std::string digest_of_text(std::span<const chunk_draft> chunks) {
   return digest.take_hex();
 }
 
+/// Of what the routes for points and texts have stored under its id; "" if there is nothing.
+std::string digest_of_other_points(const stored_document& stored) {
+  const auto is_other = [](const stored_chunk& one) { return one.hash.empty(); };
+  if (std::ranges::none_of(stored.current, is_other)) return {};
+  sha256_stream digest;
+  for (const auto& one : stored.current) {
+    if (!is_other(one)) continue;
+    const auto& vector = one.data.vector;
+    digest.add(one.data.id.str());
+    digest.add(one.data.payload);
+    digest.add(std::string_view(reinterpret_cast<const char*>(vector.data()), vector.size() * sizeof(float)));
+  }
+  return digest.take_hex();
+}
+
 /// The operation after which the document has these points, and of its others only those that `spared` names.
 document_op change_to(const stored_document& stored, std::vector<point> wanted, bool rewrites_all,
                       std::span<const stored_chunk> spared = {}) {
@@ -95,6 +110,7 @@ document_op stage(const stored_document& stored, const new_version& version, std
   const auto& chunks = version.chunks;
   const auto head = static_cast<std::size_t>(std::ranges::find(chunks, nullptr, &chunk_draft::vector) - chunks.begin());
   pending_manifest manifest{version.info, chunks.size(), digest_of_text(chunks), has_pages(chunks), {}, {}};
+  manifest.replaces = digest_of_other_points(stored);
   current_chunks keepable(stored);
   std::vector<point> points;
   for (std::size_t i = 0; i < chunks.size(); ++i) {
@@ -228,7 +244,9 @@ std::optional<step_plan> plan_step(const stored_document& stored, const model_re
       std::ranges::find_if(waiting, [&](const auto* one) { return results.refused.contains(one->hash); });
   auto error = refused == waiting.end() ? std::string() : refusal_of_chunk(**refused);
   std::optional<document_op> published;
-  if (std::ranges::all_of(waiting, has_vector)) {
+  if (const auto others = digest_of_other_points(stored); !others.empty() && others != stored.pending->replaces) {
+    error = "A point with its id was written while it waited; put it again to replace that point";
+  } else if (std::ranges::all_of(waiting, has_vector)) {
     published = publish_pending(stored, results, expires);
     if (!published) error = "Some of its chunks were changed, deleted or damaged while it waited; put it again";
   }

@@ -31,6 +31,9 @@ bool is_adornment(std::string_view line) {
          run_of_first(line) == line.size();
 }
 
+/// In AsciiDoc, such as `[source,sh]` above a block of code.
+bool is_attribute_list(std::string_view line) { return line.starts_with('[') && line.find(']') == line.size() - 1; }
+
 /// 0 without front matter, or if nothing follows it.
 std::size_t front_matter_end(std::string_view document) {
   constexpr std::size_t bytes_max = 8192;
@@ -70,7 +73,7 @@ class section_finder {
   std::size_t take(std::size_t begin) {
     auto line = line_at(document_, begin);
     const bool is_blank = line.text.empty();
-    const auto found = is_blank || !fence_.empty() ? std::nullopt : heading_at(line);
+    const auto found = is_blank || in_comment_ || !fence_.empty() ? std::nullopt : heading_at(line);
     if (!is_blank) {
       const bool is_subheading = found && !has_body_ && !open_.empty() && found->level > open_.back().level;
       if ((has_body_ || has_heading_) && (on_new_page_ || (found && !is_subheading))) begin_section(begin);
@@ -81,8 +84,9 @@ class section_finder {
       line = found->last;
     } else if (!is_blank) {
       has_body_ = true;
-      if (is_markdown_) follow_fence(trim_space(line.text));
+      if (is_markdown_) follow_blocks(trim_space(line.text));
     }
+    follows_attributes_ = is_attribute_list(line.text);
     follows_gap_ = is_blank || found || line.ends_page;
     on_new_page_ = on_new_page_ || line.ends_page;
     if (line.ends_page) fence_ = {};
@@ -106,10 +110,14 @@ class section_finder {
     has_heading_ = true;
   }
 
-  void follow_fence(std::string_view line) {
+  void follow_blocks(std::string_view line) {
     const auto marks = line.substr(0, run_of_first(line));
     if (!fence_.empty()) {
       if (line == marks && marks.starts_with(fence_)) fence_ = {};
+    } else if (in_comment_ || line.starts_with("<!--")) {
+      in_comment_ = line.find("-->") == line.npos;
+    } else if (follows_attributes_ && line == marks && marks.starts_with("----")) {
+      fence_ = marks;
     } else if (marks.starts_with("~~~") || (marks.starts_with("```") && line.find('`', marks.size()) == line.npos)) {
       fence_ = marks;
     }
@@ -139,6 +147,7 @@ class section_finder {
   /// A style has the level of its first appearance.
   std::optional<heading> underlined_heading(const text_line& first) {
     const bool is_overlined = is_adornment(first.text);
+    if (is_markdown_ && is_attribute_list(first.text)) return std::nullopt;
     if (first.ends_page || (!is_overlined && first.text.front() <= ' ')) return std::nullopt;
     const auto title = is_overlined ? line_at(document_, first.next) : first;
     const auto under = line_at(document_, title.next);
@@ -159,6 +168,7 @@ class section_finder {
   std::string_view fence_;                       ///< the marks that opened it
   bool has_body_ = false, has_heading_ = false;  ///< the last section
   bool follows_gap_ = true, on_new_page_ = false;
+  bool follows_attributes_ = false, in_comment_ = false;
 };
 
 }  // namespace

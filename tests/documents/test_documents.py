@@ -273,3 +273,32 @@ def test_without_a_model_a_document_is_ready_at_once(node):
     own = Library(node.client(), "own")
     own.client.ok("POST", "/collections/own/points", {"points": [{"id": 1, "vector": [1, 0]}]})
     assert "vectors of your own" in own.client.put(own.url("a"), {"text": "Bees."}).text
+
+
+@pytest.mark.parametrize("earlier", [False, True])
+def test_a_pending_version_does_not_replace_a_later_point(docs, model, earlier):
+    def write_point(text):
+        docs.client.ok("POST", f"{docs.path}/points", {"points": [{"id": "a", "vector": embedding(text)}]})
+
+    if earlier:
+        write_point("earlier")
+    model.stop()
+    docs.put("a", prose(9))
+    write_point("later")
+    model.resume()
+    docs.wait()
+    assert "was written while it waited" in docs.get("a")["error"]
+    assert docs.client.ok("POST", "/vector", {"collection": "docs", "id": "a"})["vector"] == embedding("later")
+    docs.put("a", prose(9))
+    docs.wait()
+    assert docs.texts() == {"a": prose(9)}
+
+
+def test_a_document_that_has_lost_chunks_says_so_and_can_be_deleted(docs):
+    docs.put("a", prose(9))
+    docs.wait()
+    docs.client.ok("DELETE", f"{docs.path}/vectors/a%231")
+    assert docs.get("a")["status"] == "failed" and "text" not in docs.get("a")
+    docs.client.ok("DELETE", f"{docs.path}/vectors/a%230")
+    docs.client.ok("DELETE", docs.url("a"))
+    assert docs.points() == []

@@ -184,3 +184,15 @@ def test_without_the_extractor_the_message_names_its_installation(files, tmp_pat
     files.fill("notes", 1)
     assert "waggle-extract --install" in files.run("notes")
     assert list(files.docs.texts()) == ["notes/0.md"]
+
+
+def test_an_encoding_leaves_the_files_in_utf8_alone(files):
+    files.write("notes/old.md", "Пчёлы".encode("cp1251"))
+    files.write("notes/new.md", "Größe")
+    files.run("notes", "--encoding", "cp1251")
+    assert files.docs.texts() == {"notes/old.md": "Пчёлы", "notes/new.md": "Größe"}
+
+
+def test_a_source_name_is_no_path(files):
+    files.fill("notes", 1)
+    assert "without '/'" in files.run("notes", "--sync", "--source", "a/b", code=2)

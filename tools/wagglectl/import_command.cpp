@@ -67,7 +67,7 @@ outcome<exit_code> run_import(command_context& context, const import_options& op
       out << "documents: " << documents->added << " added, " << documents->changed << " changed, " << documents->unchanged
           << " unchanged, " << documents->removed << " removed";
       if (documents->chunks_to_embed)
-        out << "; " << documents->chunks_to_embed << (options.no_wait ? " chunks to embed" : " chunks embedded");
+        out << "; " << documents->chunks_to_embed << (documents->chunks_to_embed == 1 ? " chunk" : " chunks") << " needed the model";
       out << '\n';
     }
     if (report->stopped_at_limit)

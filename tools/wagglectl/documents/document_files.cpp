@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <fstream>
 #include <set>
 
 #include "base/crypto.hpp"
@@ -64,6 +65,15 @@ bool has_marked_headings(const std::string& path) {
   auto name = lower_ascii(path);
   if (name.ends_with(".gz") || name.ends_with(".zst")) name.erase(name.rfind('.'));
   return name.ends_with(".md") || name.ends_with(".markdown") || name.ends_with(".mdx") || name.ends_with(".adoc");
+}
+
+/// Text in another encoding is hardly ever valid UTF-8 with characters beyond ASCII.
+bool is_evidently_utf8(const source_file& file) {
+  constexpr std::uint64_t bytes_max = std::uint64_t{16} << 20;
+  std::string bytes(std::min(file.bytes, bytes_max), '\0');
+  std::ifstream(file.path, std::ios::binary).read(bytes.data(), static_cast<std::streamsize>(bytes.size()));
+  const auto is_beyond_ascii = [](char c) { return static_cast<unsigned char>(c) >= 0x80; };
+  return bytes.find('\0') == std::string::npos && std::ranges::any_of(bytes, is_beyond_ascii) && is_utf8(bytes);
 }
 
 }  // namespace
@@ -144,7 +154,9 @@ result<std::string> document_loader::hash_of(const source_file& file) const {
 }
 
 result<document_content> document_loader::read_text(const source_file& file) const {
-  const auto opened = opened_source::open({file.path, "", "documents", file.bytes}, options_.encoding, {});
+  // --encoding is given for a folder's few old files.
+  const auto encoding = !options_.encoding.empty() && is_evidently_utf8(file) ? "utf-8" : options_.encoding;
+  const auto opened = opened_source::open({file.path, "", "documents", file.bytes}, encoding, {});
   if (!opened) return failure(ec::parse_error, opened.error().message);
   import_record record;
   const auto event = (*opened)->reader().next(record);

@@ -102,6 +102,9 @@ class document_import {
     const bool is_one_folder = options_.sources.size() == 1 && !std::filesystem::is_regular_file(first, error);
     if (!options_.source_name.empty() && !is_one_folder)
       return command_failure(exit_code::usage, "--source names one folder");
+    // Otherwise the documents of "a/b" would seem to come from the folder "a".
+    if (options_.source_name.find('/') != std::string::npos)
+      return command_failure(exit_code::usage, "--source takes a name without '/'");
     // Whether it has nothing or is missing, all that came from it is gone.
     const bool may_be_gone = options_.sync && is_one_folder;
     const bool is_missing = std::filesystem::status(first, error).type() == std::filesystem::file_type::not_found;
@@ -148,10 +151,10 @@ class document_import {
         std::ranges::count_if(known_, [&origins](const auto& one) { return origins.is_gone(one.second.source); });
     if (gone == 0) return command_failure(exit_code::usage, emptiness_);
     context_.io.err << printable(emptiness_) << '\n';
-    return confirm(
-        context_.io,
-        "Remove the " + std::to_string(gone) + " documents that came from " + printable(options_.sources.front()),
-        context_.global.yes || report_.dry_run);
+    return confirm(context_.io,
+                   "Remove the " + std::to_string(gone) + (gone == 1 ? " document" : " documents") +
+                       " that came from " + printable(options_.sources.front()),
+                   context_.global.yes || report_.dry_run);
   }
 
   outcome<void> check_collection() {

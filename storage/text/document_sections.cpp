@@ -116,9 +116,8 @@ class section_finder {
       if (line == marks && marks.starts_with(fence_)) fence_ = {};
     } else if (in_comment_ || line.starts_with("<!--")) {
       in_comment_ = line.find("-->") == line.npos;
-    } else if (follows_attributes_ && line == marks && marks.starts_with("----")) {
-      fence_ = marks;
-    } else if (marks.starts_with("~~~") || (marks.starts_with("```") && line.find('`', marks.size()) == line.npos)) {
+    } else if (marks.starts_with("~~~") || (marks.starts_with("```") && line.find('`', marks.size()) == line.npos) ||
+               (follows_attributes_ && line == marks && marks.starts_with("----"))) {
       fence_ = marks;
     }
   }

@@ -235,7 +235,7 @@ def test_a_node_searches_through_the_shipped_providers_file(service, tmp_path):
         for text in texts:
             assert client.post("/insert", {"collection": "c", "text": text}).status < 300
         found = client.ok("POST", "/collections/c/search/text", {"query": "x y z"})["results"]
-    cosines = {text: tiny_bert.embedding(text) @ tiny_bert.embedding("x y z") for text in texts}
+    cosines = {text: tiny_bert.embedding("d " + text) @ tiny_bert.embedding("q u x y z") for text in texts}
     assert {hit["payload"]["content"]: hit["score"] for hit in found} == pytest.approx(cosines, abs=1e-3)
 
 

@@ -70,6 +70,7 @@ HTML = {
     "layout": ("<table><tr><td>a<td><h1>b</h1>c</table>", "a\n\n# b\n\nc"),
     "code": ("<pre>\n# a\n  <b>b</b>\f\n```\n</pre>", "```\n# a\n  b\n\n    ```\n```"),
     "markup": ("<p># a<br>```b<br>---<p>c\f~~~<ul><li>## d</ul>", "\\# a\n\\```b\n\\---\n\nc\n\\~~~\n\n- \\## d"),
+    "other markup": ("<p>= (inet,inet)<p>&lt;!-- a", "\\= (inet,inet)\n\n\\<!-- a"),
     "data": (f"<img src='data:image/png;base64,{'A' * 99}'>data:a/b;base64,{'A' * 99} b", "data:a/b;base64,… b"),
     "deep": ("<div>" * 1000 + "a", "a"),
     "nothing": ("", ""),

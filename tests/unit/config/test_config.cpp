@@ -187,7 +187,7 @@ TEST_CASE("environment: Vectorizer's names, unknown names, names of others") {
   REQUIRE(c.has_value());
   CHECK(c->number("server.port") == 2100);
   CHECK(c->text("logging.level") == "debug");
-  l.environment = {{"WAGGLE_ENDPOINT", "http://h"},
+  l.environment = {{"WAGGLE_ENDPOINT", "http://h"}, {"WAGGLE_EXTRACT", "x"}, {"WAGGLE_PYTHON", "x"},
                    {"WAGGLE_TOKEN", "t"},
                    {"WAGGLE_BUILD_DIR", "build"},
                    {"WAGGLE_PORT_15002_TCP_ADDR", "10.0.0.1"},

@@ -12,7 +12,7 @@ TITLE_CHARACTERS_MAX = 500
 INVISIBLE = re.compile("[\0-\x08\x0e-\x1f\x7f-\x84\x86-\x9f\xad\u200b\ud800-\udfff\ufeff\ufffe\uffff]")
 INLINE_DATA = re.compile(r"(data:[\w.+/-]{0,80}(?:;[\w=.-]{1,40}){0,4};base64,)[\w+/=%-]{64,}", re.A)
 # A heading, a fence, or a line that would underline a heading or open front matter.
-MARKUP = re.compile(r"#+(\s|$)|```|~~~|=+$|-+$")
+MARKUP = re.compile(r"(#+|=+)(\s|$)|```|~~~|-+$|<!--")
 INNER_FENCE = re.compile(r"^(?= {0,3}```)", re.M)
 
 

@@ -15,6 +15,8 @@ from urllib.parse import urlencode
 
 DIMENSION, VOCABULARY = 64, 5000
 ITEM_LISTS = {"vectors", "points", "texts", "updates", "ids", "vector_ids", "operations"}
+# `docs` holds vectors of the client's, so documents go into a collection of their own.
+DOCUMENT_ROUTE = re.compile(r"/collections/\{name\}/(documents|files)")
 QUERY_LISTS = {"queries", "searches"}
 # MCP and GraphQL give types but no examples. A required argument that is not listed gets a value of its type.
 SAMPLES: dict[str, Any] = {
@@ -60,6 +62,9 @@ class Flood:
 
     def setup(self, size: int) -> list[Request]:
         """Sent before each request, so that it finds something to do again."""
+        if DOCUMENT_ROUTE.search(self.name):
+            document = Request("PUT", "/collections/handbook/documents/bees.md", json.dumps({"text": words(size)}))
+            return [Request("DELETE", "/collections/handbook"), creation("handbook"), document]
         if self.function == "create_collection":
             return [Request("DELETE", "/collections/docs")]
         if self.function == "delete_collection":
@@ -123,6 +128,10 @@ def enlarge(value: Any, size: int, name: str = "", item: int = 0) -> Any:
 
 def rest_request(method: str, path: str, operation: Any, size: int) -> Request:
     query = {}
+    if route := DOCUMENT_ROUTE.match(path):
+        path = path.replace("{name}", "handbook").replace("{id}", "bees.md")
+        if route[1] == "files":
+            return Request(method, path, words(500 * size))
     for parameter in operation["parameters"]:
         name = parameter["name"]
         if parameter["in"] == "path":

@@ -80,6 +80,15 @@ auto fixed_settings(const collection_config& config) {
                   config.graph_enabled, config.vectors.default_stored_as);
 }
 
+/// Declares the source's named vectors, in the place of any with another layout. Repairing the points replaces those.
+change_vectors_op declarations(const vector_schema& copy, const vector_schema& source) {
+  change_vectors_op change{source.named, {}, source.default_optional};
+  for (const auto& space : source.named)
+    if (const auto* known = copy.find(space.name); known != nullptr && known->layout != space.layout)
+      change.dropped.push_back(space.name);
+  return change;
+}
+
 std::vector<operation> settings_changes(const collection_record& copy, const collection_record& source) {
   const auto &has = copy.config, &wants = source.config;
   std::vector<operation> ops;
@@ -87,8 +96,7 @@ std::vector<operation> settings_changes(const collection_record& copy, const col
     ops.emplace_back(update_collection_op{wants.description, std::nullopt, wants.replication_factor});
   if (has.hnsw != wants.hnsw) ops.emplace_back(set_index_op{wants.hnsw});
   if (has.quantization != wants.quantization) ops.emplace_back(set_encoding_op{wants.quantization});
-  if (has.vectors != wants.vectors)
-    ops.emplace_back(change_vectors_op{wants.vectors.named, {}, wants.vectors.default_optional});
+  if (has.vectors != wants.vectors) ops.emplace_back(declarations(has.vectors, wants.vectors));
   if (copy.notes != source.notes) ops.emplace_back(set_notes_op{source.notes, copy.notes});
   if (copy.ttl_seconds != source.ttl_seconds) ops.emplace_back(set_ttl_op{source.ttl_seconds});
   return ops;
@@ -108,7 +116,7 @@ std::vector<operation> surplus_vectors(const vector_schema& copy, const vector_s
 
 bool named_copy::can_become(const collection_record& source) const {
   auto config = copy_.config;
-  if (!change_schema(config.vectors, change_vectors_op{source.config.vectors.named})) return false;
+  if (!change_schema(config.vectors, declarations(config.vectors, source.config.vectors))) return false;
   return !source.config.is_graph() && !copy_.spread && !copy_.task &&
          fixed_settings(config) == fixed_settings(source.config);
 }

@@ -117,6 +117,19 @@ def test_a_named_copy_gets_the_settings_that_its_source_has_since_been_given(ten
     assert_whole(birch, "docs", 1500)
 
 
+def test_a_named_copy_gets_the_vector_that_its_source_has_declared_anew(tenants):
+    acme, birch = acting_for(tenants, ACME), acting_for(tenants, BIRCH)
+    for client, name, count, size in ((acme, "docs", 1500, 3), (birch, NAMED_COPY, 1000, 2)):
+        fill(client, name, count)
+        client.ok("PUT", f"/qdrant/collections/{name}/vectors/v", {"dense": {"size": size, "distance": "Dot"}})
+        points = [{"id": n, "vector": {"v": [n] * size}} for n in (size, 9)]
+        client.ok("PUT", f"/qdrant/collections/{name}/points/vectors?wait=true", {"points": points})
+    assert (give(tenants).status, metered(birch)) == (200, (1500, 0, 1))
+    found = birch.post("/qdrant/collections/docs/points/query", {"query": [1, 1, 1], "using": "v"}).json()["result"]
+    assert [(one["id"], one["score"]) for one in found["points"]] == [(9, 27), (3, 9)]
+    assert_whole(birch, "docs", 1500)
+
+
 def test_a_named_copy_outlasts_an_attempt_that_a_write_has_spoilt(tenants):
     acme, birch = acting_for(tenants, ACME), acting_for(tenants, BIRCH)
     fill(acme, "docs", 12000)

@@ -83,8 +83,9 @@ def test_a_state_that_is_copied_comes_under_keys_of_its_own(company, tmp_path, g
     """A node in clear and two encrypted ones are one cluster, so encryption comes to a running one node by node."""
     world = company(**{"cluster.groups": groups})
     cluster = world.cluster
-    leave(world.client("acme"), "m")
-    shown_everywhere(world, "acme", "m")
+    mark = secrets.token_hex(8)  # a short one also occurs in ciphertext, by chance
+    leave(world.client("acme"), mark)
+    shown_everywhere(world, "acme", mark)
     for _ in range(2):
         cluster.rebalance()
         leader = cluster.leader()
@@ -102,9 +103,11 @@ def test_a_state_that_is_copied_comes_under_keys_of_its_own(company, tmp_path, g
         gone.settings |= {"cluster.peers": cluster.addresses[cluster.nodes.index(leader)], "cluster.join_token_file": token}
         gone.start()
         cluster.wait_until(lambda: len(cluster.voters()) == 3)
-    shown_everywhere(world, "acme", "m")
-    assert sorted(bool(found(node.data_dir, "m")) for node in cluster.nodes) == [False, False, True]
-    check(world.client("acme"), "m")
+    shown_everywhere(world, "acme", mark)
+    (clear,) = (node for node in cluster.nodes if "tenancy.encryption.enabled" not in node.settings)
+    assert [found(node.data_dir, mark) for node in cluster.nodes if node is not clear] == [set(), set()]
+    assert found(clear.data_dir, mark)
+    check(world.client("acme"), mark)
 
 
 @pytest.mark.full

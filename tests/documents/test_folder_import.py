@@ -196,3 +196,25 @@ def test_an_encoding_leaves_the_files_in_utf8_alone(files):
 def test_a_source_name_is_no_path(files):
     files.fill("notes", 1)
     assert "without '/'" in files.run("notes", "--sync", "--source", "a/b", code=2)
+
+
+def test_sync_keeps_the_document_of_a_renamed_file_that_is_rejected(files):
+    files.fill("notes", 3)
+    files.sync("notes")
+    notes = files.folder / "notes"
+    (notes / "0.md").rename(notes / "no\x01id.md")
+    (notes / "1.md").unlink()
+    assert files.sync("notes", code=1) == [0, 0, 1, 1]
+    assert sorted(files.docs.texts()) == ["notes/0.md", "notes/2.md"]
+    (notes / "no\x01id.md").rename(notes / "new.md")
+    assert files.sync("notes") == [1, 0, 1, 1] and files.docs.texts() == files.on_disk("notes")
+
+
+def test_sync_puts_a_document_again_that_has_lost_chunks(files):
+    files.fill("notes", 3)
+    files.sync("notes")
+    files.client.ok("DELETE", "/collections/docs/vectors/notes%2F0.md%231")
+    other = {"id": "notes/1.md#1", "vector": [1] * 64, "payload": {"content": "Mine."}}
+    files.client.ok("POST", "/collections/docs/points", {"points": [other]})
+    assert files.sync("notes") == [0, 2, 1, 0] and files.docs.texts() == files.on_disk("notes")
+    assert files.sync("notes") == [0, 0, 3, 0]

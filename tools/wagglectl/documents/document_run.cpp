@@ -21,7 +21,11 @@ std::uint64_t bytes_of(const std::vector<source_file>& files) {
 }  // namespace
 
 document_run::document_run(parts with)
-    : with_(with), origins_(with.options), progress_(with.io, with.files.size(), bytes_of(with.files)) {
+    : with_(with),
+      origins_(with.options),
+      progress_(with.io, with.files.size(), bytes_of(with.files)),
+      hashes_(with.files.size()),
+      stall_(with.options.retries) {
   for (const auto& [id, known] : with_.known) ids_by_source_.emplace(known.source, id);
 }
 
@@ -42,6 +46,11 @@ outcome<void> document_run::run(import_report& report) {
     with_.io.err << "warning: " << printable(report.warnings.back()) << '\n';
   }
   return done;
+}
+
+void document_run::reject(std::uint32_t file, std::string reason) {
+  if (!hashes_[file].empty()) rejected_by_hash_.emplace(hashes_[file], file);
+  with_.ledger.reject({1, std::move(reason), file});
 }
 
 void document_run::warn(std::uint32_t file, const std::string& what) {
@@ -97,8 +106,9 @@ void document_run::take_file(std::uint32_t file) {
   const auto& options = with_.options;
   const auto& from = with_.files[file];
   const auto source = origins_.source_of(from.path);
-  if (!is_utf8(source + from.name)) return reject(file, "its path is not UTF-8");
   const auto hash = with_.loader.hash_of(from);
+  if (hash) hashes_[file] = *hash;
+  if (!is_utf8(source + from.name)) return reject(file, "its path is not UTF-8");
   if (!hash) return reject(file, hash.error().message);
   const auto id = claim_id(file, source, *hash);
   if (!id) return;
@@ -170,21 +180,17 @@ outcome<void> document_run::send_batch() {
 }
 
 outcome<backlog_state> document_run::poll_backlog(int wait_ms, std::uint64_t until_chunks) {
-  constexpr std::chrono::seconds patience_per_retry(30);
   auto backlog = with_.node.backlog(wait_ms, until_chunks);
   if (const auto stopped = with_.ledger.failure()) return *stopped;
   if (!backlog) return backlog;
   progress_.set_backlog(backlog->chunks);
-  const auto now = std::chrono::steady_clock::now();
-  if (stall_.empty() && !backlog->stalled.empty()) {
-    stalled_since_ = now;
+  if (stall_.begins(backlog->stalled)) {
     progress_.interrupt();
     with_.io.err << "waiting for the model: " << printable(backlog->stalled) << '\n';
   }
-  stall_ = backlog->stalled;
-  if (wait_ms > 0 && !stall_.empty() && now - stalled_since_ >= with_.options.retries * patience_per_retry)
+  if (wait_ms > 0 && stall_.has_lasted())
     return command_failure(
-        exit_code::failed, stall_,
+        exit_code::failed, stall_.reason(),
         "once the model works, the node embeds what it has by itself; the same command then loads the rest");
   return backlog;
 }
@@ -227,6 +233,10 @@ outcome<void> document_run::remove_stale() {
     const bool is_claimed = sources_by_id_.contains(id);
     const bool is_duplicate = imported.contains(known.source);
     if (is_claimed ? !emptied_.contains(id) : !is_duplicate && !origins_.is_gone(known.source)) continue;
+    if (const auto renamed = rejected_by_hash_.find(known.hash); !is_claimed && renamed != rejected_by_hash_.end()) {
+      warn(renamed->second, "it is rejected, so the document of its earlier name stays");
+      continue;
+    }
     if (const auto stopped = with_.ledger.failure()) return *stopped;
     if (!with_.dry_run)
       if (auto removed = with_.node.remove(id); !removed) return removed;

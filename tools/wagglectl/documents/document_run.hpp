@@ -7,6 +7,7 @@
 #include "tools/wagglectl/documents/document_client.hpp"
 #include "tools/wagglectl/documents/document_files.hpp"
 #include "tools/wagglectl/documents/document_progress.hpp"
+#include "tools/wagglectl/documents/stall_watch.hpp"
 #include "tools/wagglectl/import/importer.hpp"
 
 namespace waggle::ctl {
@@ -50,7 +51,7 @@ class document_run {
   outcome<backlog_state> poll_backlog(int wait_ms, std::uint64_t until_chunks);
   outcome<void> await_documents();
   outcome<void> remove_stale();
-  void reject(std::uint32_t file, std::string reason) { with_.ledger.reject({1, std::move(reason), file}); }
+  void reject(std::uint32_t file, std::string reason);
   void warn(std::uint32_t file, const std::string& what);
 
   const parts with_;
@@ -59,14 +60,15 @@ class document_run {
   std::multimap<std::string, std::string> ids_by_source_;  ///< of the known documents
   std::map<std::string, std::string> sources_by_id_;       ///< of this run's files
   std::set<std::string> emptied_;                          ///< ids
+  std::vector<std::string> hashes_;                        ///< by file; "" if it cannot be read
+  std::map<std::string, std::uint32_t> rejected_by_hash_;
   std::vector<std::string> batch_;
   std::vector<open_document> in_batch_, pending_;
   std::size_t batch_bytes_ = 0;
   std::uint64_t taken_ = 0, resumed_ = 0, batches_ = 0;
   document_counts counts_;
   std::map<std::string, tallied_warning> warnings_;
-  std::string stall_;
-  std::chrono::steady_clock::time_point stalled_since_;
+  stall_watch stall_;
 };
 
 }  // namespace waggle::ctl

@@ -18,6 +18,7 @@ declare namespace Api {
     status: string;
     indexing_status: { progress: number };
     embedding_provider: string;
+    vector_source: "automatic" | "model" | "word_hashes" | "client" | "none";
     text_analysis: { language: string };
     quantization: { type: string };
     hnsw: { m: number; ef_construction: number; ef_search: number };

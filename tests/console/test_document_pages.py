@@ -91,6 +91,11 @@ def test_files_are_found_by_their_words_without_a_model(node):
     assert "heading" not in node.client().ok("GET", "/collections/zeitung/vectors/run.py")["payload"]
 
 
+def test_a_collection_for_words_alone(node):
+    browse("documents.wordsAlone", node)
+    assert node.client().ok("GET", "/collections/words")["dimension"] == 0
+
+
 def test_the_node_extracts_pdf_and_html(make_node, tmp_path):
     files = {
         "hive.PDF": pdf(lines(700, "Workers fan the hive."), lines(700, "Scouts dance."), title="Hive manual"),

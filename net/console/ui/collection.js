@@ -28,6 +28,14 @@ export function vectorSpaces({ dimension, metric, datatype, named_vectors }) {
   return dimension > 0 ? [{ name: "", type: "dense", dimension, metric, datatype }, ...named] : named;
 }
 
+/**
+ * It has a model, or no vectors at all.
+ * @param {Api.Collection} collection
+ */
+export function isForTexts(collection) {
+  return collection.vector_source === "model" || vectorSpaces(collection).length === 0;
+}
+
 /** @param {VectorSpace} space */
 export function describeSpace({ name, type, dimension, metric }) {
   const shape = type === "sparse" ? "sparse" : `${type === "multi" ? "n × " : ""}${dimension} · ${metric?.toLowerCase()}`;

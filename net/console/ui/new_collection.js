@@ -1,6 +1,6 @@
 // The dialog that creates a collection.
 import { unlessRefused } from "./api.js";
-import { collectionLink } from "./collection.js";
+import { collectionLink, isForTexts } from "./collection.js";
 import { formDialog } from "./dialogs.js";
 import { fill, h } from "./dom.js";
 import { sentenceCase } from "./format.js";
@@ -12,21 +12,34 @@ import { parseField } from "./json.js";
 const LANGUAGES = `arabic armenian basque catalan danish dutch english finnish french german greek hindi hungarian indonesian irish italian korean
   lithuanian nepali norwegian portuguese romanian russian serbian spanish swedish tamil turkish yiddish none`.split(/\s+/);
 
+/** @type {[value: string, label: string]} */
+const WORDS_ALONE = ["none", "None: words alone"];
+
 /**
- * The choice of a provider. Until the node has listed them, or if the key may not ask, it offers only the default.
+ * Naming bm25 would choose word hashes, so as the default it goes unnamed.
+ * @param {Api.Provider} provider
+ */
+function providerOption({ name, default: selected }) {
+  if (name !== "bm25") return h("option", { value: name, selected }, name);
+  return selected ? h("option", { value: "", selected }, "None: your own vectors, or word hashes") : h("option", { value: name }, "None: word hashes");
+}
+
+/**
+ * The choice of a provider. Until the node has listed them, or if the key may not ask, it offers only the default and none.
  * @param {Context} context
  * @param {HTMLInputElement} dimension is the model's, if there is one
  */
 function modelChoice({ api, who }, dimension) {
-  const control = select([["", "The node's default"]]);
+  const control = select([["", "The node's default"], WORDS_ALONE]);
   const hint = h("span", {}, "A model lets you search texts by meaning.");
   /** @type {Api.Provider[]} */
   let providers = [];
-  const hasModel = () => control.value !== "" && control.value !== "bm25";
+  const hasModel = () => !["", "bm25", "none"].includes(control.value);
   const showDimension = () => {
     dimension.disabled = hasModel();
     if (hasModel()) dimension.value = "";
-    dimension.placeholder = String(providers.find(({ name }) => name === control.value)?.dimension ?? "");
+    const provider = providers.find((one) => (control.value ? one.name === control.value : one.default));
+    dimension.placeholder = control.value === "none" ? "No vectors" : String(provider?.dimension ?? "");
   };
   control.addEventListener("change", showDimension);
 
@@ -35,13 +48,12 @@ function modelChoice({ api, who }, dimension) {
     const stats = await unlessRefused(api.get("/stats"));
     if (!stats) return;
     providers = stats.providers;
-    const label = (/** @type {string} */ name) => (name === "bm25" ? "None: words only, or your own vectors" : name);
-    fill(control, providers.map((one) => h("option", { value: one.name, selected: one.default }, label(one.name))));
+    fill(control, [...providers.map(providerOption), h("option", { value: WORDS_ALONE[0] }, WORDS_ALONE[1])]);
     if (providers.every(({ name }) => name === "bm25")) hint.append(" This node has none: see embedding.providers_file.");
     showDimension();
   }
   if (who.may("R", "get_database_stats")) load().catch((error) => fill(hint, `The models could not be listed: ${error.message}`));
-  return { element: field("Embedding model", control, hint), read: () => control.value || undefined, hasModel };
+  return { element: field("Embedding model", control, hint), read: () => control.value || undefined };
 }
 
 /** @param {Context} context */
@@ -67,7 +79,7 @@ export function createCollection(context) {
       quantization: { type: quantization.value },
       named_vectors: parseField("Named vectors", named.value),
     });
-    location.hash = collectionLink(created.name, model.hasModel() && context.who.may("R", "list_vectors") ? "documents" : "");
+    location.hash = collectionLink(created.name, isForTexts(created) && context.who.may("R", "list_vectors") ? "documents" : "");
   };
   const body = [
     field("Name", name),

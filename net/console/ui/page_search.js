@@ -1,6 +1,6 @@
 // The search playground: by text, by vector, like a stored point, or hybrid.
 import { path, root } from "./api.js";
-import { spaceOptions, vectorOf, vectorSpaces } from "./collection.js";
+import { isForTexts, spaceOptions, vectorOf, vectorSpaces } from "./collection.js";
 import { fill, h } from "./dom.js";
 import { filterField } from "./filter.js";
 import { count, milliseconds, plural } from "./format.js";
@@ -66,8 +66,8 @@ function searchControls({ api, who, query }, collection, hasTexts) {
   const sparseSpaces = spaces.filter((space) => space.type === "sparse");
   /** @type {[mode: string, label: string, name: string][]} */
   const allModes = [["text", "Text", "search_semantic"], ["vector", "Vector", "search"], ["like", "Similar", "search"], ["hybrid", "Hybrid", "search_hybrid"]];
-  const modes = allModes.filter(([, , name]) => who.may("R", name));
-  const hasModel = collection.embedding_provider !== "bm25";
+  const modes = allModes.filter(([one, , name]) => who.may("R", name) && (one === "text" || spaces.length > 0));
+  const hasModel = collection.vector_source === "model";
   // A key that has only the function of a text or hybrid search is limited to their compatibility routes.
   const mayQuery = who.may("R", "search");
   const firstMode = modes.find(([one]) => hasTexts || one !== "text")?.[0] ?? "text";
@@ -222,7 +222,7 @@ function playground(context, collection, hasTexts) {
  * @param {Api.Collection} collection
  */
 async function holdsTexts({ api, who, query }, collection) {
-  if (query.has("text") || collection.embedding_provider !== "bm25") return true;
+  if (query.has("text") || isForTexts(collection)) return true;
   if (query.has("like") || !who.may("R", "list_vectors")) return false;
   /** @type {Api.Points | undefined} */
   const page = await api.get(path`/collections/${collection.name}/vectors`, { limit: 1, include_vectors: false }).catch(() => undefined);

@@ -6,6 +6,14 @@ import { h } from "./dom.js";
 import { count, plural, sentenceCase, time } from "./format.js";
 import { button, card, properties, table } from "./widgets.js";
 
+const VECTOR_SOURCES = {
+  automatic: "You, or else word hashes",
+  model: "The provider's model",
+  word_hashes: "Word hashes",
+  client: "You",
+  none: "No default vector",
+};
+
 /**
  * @param {import("./api.js").Client} api
  * @param {Api.Collection} collection
@@ -39,6 +47,7 @@ export function settingsPage({ api, who }, collection) {
     ["ef_search", hnsw.ef_search ? count(hnsw.ef_search) : "Automatic"],
     ["Quantization", collection.quantization.type],
     ["Embedding provider", collection.embedding_provider],
+    ["Vectors from", VECTOR_SOURCES[collection.vector_source]],
     ["Language", sentenceCase(collection.text_analysis.language)],
   ]);
   const storage = properties([
@@ -55,7 +64,7 @@ export function settingsPage({ api, who }, collection) {
     button("Delete collection", () => deleteCollection(api, collection), { class: "danger" }),
   );
   return [
-    card("Vectors", vectors),
+    card("Vectors", vectorSpaces(collection).length > 0 ? vectors : h("footer", {}, "None: its texts are found by their words alone.")),
     h("div", { class: "columns" }, card("Index", index), card("Storage", storage)),
     who.may("C", "delete_collection") && card("Delete", deletion),
   ];

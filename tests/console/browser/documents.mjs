@@ -134,6 +134,31 @@ export async function withoutModel(ui) {
   assert.deepEqual(await page.locator("mark").allTextContents(), ["Häuser"]);
 }
 
+export async function wordsAlone(ui) {
+  await ui.open();
+  await ui.click("New collection");
+  await ui.showsText(/This node has none/);
+  await ui.fill("Name", "automatic");
+  await ui.submit("Create");
+  await ui.follow("Settings");
+  await ui.showsText(/Vectors from You, or else word hashes/);
+
+  await ui.open();
+  await ui.click("New collection");
+  await ui.showsText(/This node has none/);
+  await ui.fill("Name", "words");
+  await ui.choose("Embedding model", "None: words alone");
+  await ui.submit("Create");
+  await pick(ui, "Choose files", [textFile("bees.txt", "Bees dance.")]);
+  await ui.showsText(/1 file stored/);
+  await ask(ui, "dancing");
+  await ui.showsResults(["bees.txt"]);
+  await ui.follow("Plot");
+  await ui.showsText(/Too few points/);
+  await ui.follow("Settings");
+  await ui.showsText(/Vectors from No default vector/);
+}
+
 export async function extractedFiles(ui, { manuals }) {
   await ui.open("#/collections/docs/documents");
   await drop(ui, [manuals]);

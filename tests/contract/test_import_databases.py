@@ -119,6 +119,24 @@ def test_a_vector_is_not_left_in_the_payload_of_a_text(importer, fields, advice)
     assert importer.payloads() == {"1": {"content": "x"} | fields}
 
 
+@pytest.mark.parametrize("late", [{"ml": {"vector": [0.5, 1]}}, {"metadata": {"minilm": [0.5] * 16}}, {"emb": [1, 2]}])
+def test_a_vector_that_the_sample_lacks_is_not_left_in_the_payload(importer, late):
+    records = jsonl(*[{"text": "x"}] * 1000, {"text": "y", "box": [0.5, 1, 2]}, {"text": "z"} | late)
+    said = importer.load("r.jsonl", records, "--dry-run", code=1)
+    assert "rejected 1002: " in said and "looks like a vector" in said and "1001 records" in said
+    importer.run("r.jsonl", "--dry-run", "--no-vector")
+
+
+def test_word_vectors_among_several_files(importer):
+    importer.write("glove/a.txt", "the 0.5 0.25 1.5\nof 0.25 0.5 1.5\n")
+    importer.write("glove/b.txt", "and 1.5 0.25 0.5\nto 1.5 0.5 0.25\n")
+    importer.write("glove/notes.md", "Of words.")
+    said = importer.run("glove", "--dry-run")
+    assert "left out: the vectors in 'glove/a.txt'" in said and "1 records" in said
+    importer.run("glove/*.txt")
+    assert (len(importer.vectors()), importer.vectors()["and"]) == (4, [1.5, 0.25, 0.5])
+
+
 def test_other_nested_numbers_stay_in_the_payload(importer):
     fields = {"place": {"box": [0.5, 1, 2, 3]}, "stars": {"1": 4, "5": 9}, "embedding_model": "textembedding004"}
     importer.load("r.jsonl", jsonl({"text": "x"} | fields))
@@ -223,7 +241,7 @@ def test_a_sparse_vector_beside_a_dense_one(importer):
     importer.load("r.jsonl", jsonl(*records))
     assert importer.vectors() == VECTORS
     assert importer.point("bee")["sparse"] == WORDS["bee"]
-    assert importer.payloads() == {i: {"content": t, "text": t, "sparse_values": WORDS[i]} for i, t, _ in INSECTS}
+    assert importer.payloads() == {i: {"text": t, "sparse_values": WORDS[i]} for i, t, _ in INSECTS}
 
 
 @pytest.mark.parametrize(
@@ -237,7 +255,8 @@ def test_a_sparse_vector_beside_a_dense_one(importer):
         ({"content": "honey", "document": "other"}, {"document": "other"}),
     ],
 )
-def test_keyword_search_finds_an_evident_text(importer, fields, payload):
+def test_an_evident_text_is_copied_for_a_collection_that_searches_content(importer, fields, payload):
+    create(importer, dimension=2)
     importer.load("r.jsonl", jsonl({"id": "a", "vector": [1, 2]} | fields))
     assert importer.payloads() == {"a": {"content": "honey"} | payload}
     assert found_by(importer, text="honey", mode="keyword") == ["a"]
@@ -246,17 +265,22 @@ def test_keyword_search_finds_an_evident_text(importer, fields, payload):
 def test_langchains_table_in_postgresql(importer):
     rows = table(["id", "embedding", "document", "cmetadata"], ["a", "[1,2]", "honey", '{"page": 3}'])
     assert "--column-type cmetadata=json" in importer.load("t.csv", rows)
-    assert importer.payloads() == {"a": {"content": "honey", "document": "honey", "cmetadata": '{"page": 3}'}}
+    assert importer.payloads() == {"a": {"document": "honey", "cmetadata": '{"page": 3}'}}
     assert found_by(importer, text="honey", mode="keyword") == ["a"]
 
 
-@pytest.mark.parametrize("fields", [{"body": "x", "passage": "y"}, {"title": "small worlds"}])
-def test_a_text_that_is_not_evident_is_pointed_out(importer, fields):
-    assert f"--text-field {next(iter(fields))}" in importer.load("r.jsonl", jsonl({"vector": [1, 2]} | fields))
-    assert importer.payloads() == {"1": fields}
+def test_a_text_in_json_that_is_written_as_text_is_copied(importer):
+    importer.load("r.jsonl", jsonl({"id": "a", "vector": [1, 2], "payload": {"_node_content": '{"text": "honey"}'}}))
+    assert found_by(importer, text="honey", mode="keyword") == ["a"]
+
+
+def test_a_text_that_is_not_evident_is_pointed_out(importer):
+    assert "--text-field note" in importer.load("r.jsonl", jsonl({"vector": [1, 2], "note": "small worlds"}))
+    assert importer.payloads() == {"1": {"note": "small worlds"}}
 
 
 def test_a_copy_of_the_text_displaces_nothing(importer):
+    create(importer, dimension=2)
     records = [{"vector": [1, 2], "document": text} for text in ("x", 7, "y" * 700_000)]
     assert "line 3: the payload has no room" in importer.load("r.jsonl", jsonl(*records))
     assert [sorted(importer.point(id_)["payload"]) for id_ in "123"] == [["content", "document"], *[["document"]] * 2]

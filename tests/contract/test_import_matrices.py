@@ -91,4 +91,5 @@ def test_a_sparse_matrix_that_cannot_be_read(importer, changes, message):
 
 def test_the_documents_of_an_npz_are_found_by_their_words(importer):
     importer.load("a.npz", npz(embeddings=[[1, 2]], documents=["honey"]))
-    assert importer.payloads() == {"1": {"content": "honey", "documents": "honey"}}
+    assert importer.payloads() == {"1": {"documents": "honey"}}
+    assert importer.facts()["text_analysis"]["fields"] == {"documents": 1, "content": 1}

@@ -11,7 +11,9 @@ from test_tenant_exports import checked, lines_of
 @pytest.mark.parametrize("form, file", [("jsonl", ""), ("npy", "docs.jsonl"), ("fvecs", "docs.fvecs")])
 def test_an_export_comes_back_equal(world, form, file):
     acme = world.client("acme")
-    acme.ok("POST", "/collections", {"name": "docs", "dimension": 3, "metric": "dot", "description": "Of bees"})
+    # With word hashes the text has vectors too, without which the export would be JSON Lines alone.
+    settings = {"dimension": 3, "metric": "dot", "description": "Of bees", "embedding_provider": "bm25"}
+    acme.ok("POST", "/collections", {"name": "docs", **settings})
     points = [
         {"id": 7, "vector": [0.1, 1e-30, -3], "payload": {"text": "t", "embedding": [1.5, 2], "metadata": {"a": 1.0}}},
         {"id": "8", "vector": [1, 2, 3], "sparse": {"indices": [4], "values": [0.5]}, "expires_at": 4133980800000},
@@ -43,3 +45,21 @@ def test_the_graph_of_an_export_is_left_out(world):
     assert done.returncode == 0, done.stderr
     assert "graph is left out" in done.stderr
     assert done.stdout.startswith("1 records into 'copy'")
+
+
+@pytest.mark.parametrize("form, dimension", [("jsonl", 0), ("npy", 0), ("jsonl", 2), ("npy", 2)])
+def test_a_collection_without_a_provider_comes_back_equal(world, form, dimension):
+    acme = world.client("acme")
+    settings = {"embedding_provider": "none", "dimension": dimension, "text_analysis": {"fields": {"title": 2}}}
+    acme.ok("POST", "/collections", {"name": "docs", **settings})
+    points = [{"id": "long", "text": "Bees dance. " * 300, "payload": {"title": "Bees"}}]
+    acme.ok("POST", "/collections/docs/points", {"points": points})
+    if dimension:
+        acme.ok("POST", "/collections/docs/points", {"points": [{"id": "own", "vector": [1, 0]}]})
+    original = by_route(world, "jsonl")
+    done = wagglectl(world, world.keys["birch"], "import", by_route(world, form), "--collection", "docs", "--create")
+    assert done.returncode == 0, done.stderr
+    again = by_route(world, "jsonl", "birch")
+    assert checked(again)["collections"] == checked(original)["collections"]
+    assert sorted(lines_of(again), key=str) == sorted(lines_of(original), key=str)
+    assert world.client("birch").ok("GET", "/collections/docs")["vector_source"] == ("client" if dimension else "none")

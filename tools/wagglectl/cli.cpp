@@ -21,6 +21,7 @@
 #include "tools/wagglectl/migrate.hpp"
 #include "tools/wagglectl/moves.hpp"
 #include "tools/wagglectl/point_commands.hpp"
+#include "tools/wagglectl/reembed_command.hpp"
 #include "tools/wagglectl/tenancy.hpp"
 #include "tools/wagglectl/tenant_arguments.hpp"
 #include "tools/wagglectl/tenant_copies.hpp"
@@ -35,6 +36,7 @@ struct command_line {
   CLI::App app{"Operates a Waggle vector database node.", "wagglectl"};
   global_options global;
   create_options create;
+  std::optional<reembed_command> reembed;
   std::optional<point_commands> points;
   doctor_options doctor;
   import_options import;
@@ -187,10 +189,13 @@ struct command_line {
     create_command->add_option("--metric", create.metric, "Distance metric (default cosine)")
         ->check(CLI::IsMember({"cosine", "euclidean", "dot"}));
     create_command->add_option("--description", create.description, "Description of the collection");
-    create_command->add_option("--embedding-provider", create.embedding_provider, "Provider that embeds its texts (default: the node's)");
+    create_command->add_option("--embedding-provider", create.embedding_provider, "Provider that embeds its texts, or none: keyword search only, or with --dimension your own vectors (default: the node's)");
     create_command->add_option("--language", create.language, "Language of its texts (default english)");
+    add_text_field_option(*create_command, "Payload key to search by words, such as title^3 with a weight; repeatable (default content)",
+                          [this](const weighted_fields& fields, bool) { create.text_fields = fields; });
     create_command->add_option("--quantization", create.quantization, "How to compress the vectors held in memory")
         ->check(CLI::IsMember({"none", "sq8", "pq", "binary"}));
+    reembed.emplace(*collections);
     lost = collections->add_subcommand("lost", "List the ids of the points whose vectors are damaged on disk");
     snapshots = collections->add_subcommand("snapshots", "List a collection's snapshots");
     remove_snapshot = collections->add_subcommand("delete-snapshot", "Delete a snapshot and free its storage");
@@ -412,6 +417,7 @@ outcome<exit_code> dispatch(command_line& line, console& io, const environment& 
   if (line.mcp->parsed()) return run_mcp(*context, line.mcp_tools);
   if (line.show->parsed()) return run_collections_show(*context, line.collection);
   if (line.create_command->parsed()) return run_collections_create(*context, line.create);
+  if (line.reembed->parsed()) return line.reembed->run(*context, policy);
   if (line.lost->parsed()) return run_collections_lost(*context, line.listed_tenant, line.collection);
   if (line.snapshots->parsed()) return run_snapshots_list(*context, line.listed_tenant, line.collection);
   if (line.remove_snapshot->parsed()) return run_snapshots_delete(*context, line.listed_tenant, line.collection, line.snapshot_id);

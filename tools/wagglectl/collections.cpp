@@ -4,6 +4,7 @@
 #include "base/names.hpp"
 #include "base/text_out.hpp"
 #include "tools/wagglectl/commands.hpp"
+#include "tools/wagglectl/import/target_collection.hpp"
 
 namespace waggle::ctl {
 namespace {
@@ -22,7 +23,7 @@ std::string target_of(const std::string& name) { return "/collections/" + encode
 void print_collection(std::ostream& out, json_value c) {
   std::vector<std::pair<std::string, std::string>> rows;
   for (const char* name : {"name", "full_name", "collection_id", "owner_id", "description", "status", "dimension",
-                           "metric", "embedding_provider", "provider_model", "text_analysis", "vector_count", "document_count"})
+                           "metric", "embedding_provider", "provider_model", "vector_source", "text_analysis", "vector_count", "document_count"})
     if (!c[name].missing()) rows.emplace_back(name, collection_cell(c[name]));
   std::uint64_t bytes = 0;
   if (c["size_bytes"].get_uint64(bytes)) rows.emplace_back("size", format_bytes(bytes));
@@ -84,7 +85,7 @@ outcome<exit_code> run_collections_create(command_context& context, const create
   if (options.dimension != 0 || options.embedding_provider.empty()) w.member("dimension", options.dimension != 0 ? options.dimension : 512);
   w.member("metric", options.metric);
   if (!options.embedding_provider.empty()) w.member("embedding_provider", options.embedding_provider);
-  if (!options.language.empty()) w.key("text_analysis").begin_object().member("language", options.language).end_object();
+  if (const auto analysis = wanted_analysis(options.language, options.text_fields); !analysis.empty()) w.member_raw("text_analysis", analysis);
   if (!options.description.empty()) w.member("description", options.description);
   if (!options.quantization.empty())
     w.key("quantization").begin_object().member("type", options.quantization).end_object();

@@ -50,6 +50,7 @@ bool safe_in_dry_run(const CLI::App& command, const std::string& path) {
                                                           "collections create",
                                                           "collections delete",
                                                           "collections delete-snapshot",
+                                                          "collections reembed",
                                                           "graph import",
                                                           "hub keys create",
                                                           "hub keys revoke",

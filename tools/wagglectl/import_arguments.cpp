@@ -8,6 +8,7 @@
 #include "tools/wagglectl/import/batch.hpp"
 #include "tools/wagglectl/import/column_types.hpp"
 #include "tools/wagglectl/import/source_format.hpp"
+#include "tools/wagglectl/import/weighted_fields.hpp"
 
 namespace waggle::ctl {
 namespace {
@@ -36,8 +37,14 @@ void add_field_options(CLI::App& command, import_options& options) {
       ->each([&reader](const std::string&) { reader.id_field_given = true; });
   auto* vector = command.add_option("--vector-field", reader.vector_field,
                                     "Field, path, column or array with the vector (default: detected)");
-  command.add_option("--text-field", reader.text_field, "Field, path, column or array with the text (default text)")
-      ->each([&reader](const std::string&) { reader.text_field_given = true; });
+  add_text_field_option(command,
+                        "Field, path, column or array with the text (default text). Several, or one with a weight such "
+                        "as title^3, stay in the payload",
+                        [&reader](const weighted_fields& fields, bool is_plain) {
+                          reader.text_field = fields.front().key;
+                          reader.text_field_given = true;
+                          if (!is_plain) reader.text_fields = fields;
+                        });
   command.add_option("--payload-fields", reader.payload_fields, "Keep only these comma-separated payload fields")
       ->delimiter(',');
   command.add_flag("--no-vector", reader.no_vector, "Take no field for the vector; the node embeds the text")
@@ -74,6 +81,17 @@ void add_table_options(CLI::App& command, reader_options& reader) {
 
 }  // namespace
 
+void add_text_field_option(CLI::App& command, const std::string& help,
+                           std::function<void(const weighted_fields& fields, bool is_plain)> take) {
+  const auto parse = [take = std::move(take)](const CLI::results_t& given) {
+    const auto fields = parse_weighted_fields(given);
+    if (!fields) throw CLI::ValidationError("--text-field", fields.error().message);
+    if (!given.empty()) take(*fields, given.size() == 1 && given.front() == fields->front().key);
+    return true;
+  };
+  command.add_option("--text-field", CLI::callback_t(parse), help)->type_name("TEXT")->take_all();
+}
+
 void add_dialect_options(CLI::App& command, reader_options& reader) {
   command.add_option_function<std::string>(
       "--delimiter", [&reader](const std::string& given) { reader.delimiter = parse_delimiter(given); },
@@ -109,7 +127,7 @@ CLI::App* add_import_command(CLI::App& app, import_options& options) {
   c->add_option("--metric", options.metric, "Distance metric for --create (default: the source's, or cosine)")
       ->check(CLI::IsMember({"cosine", "euclidean", "dot"}));
   c->add_option("--embedding-provider", options.embedding_provider,
-                "Provider that embeds the texts, for --create (default: the node's)");
+                "Provider that embeds the texts, or none to embed nothing, for --create (default: the node's)");
   c->add_option("--language", options.language, "Language of the texts, for --create (default english)");
   c->add_option("--batch", options.batch_records, "Records per request (default 500)")
       ->check(CLI::Range(1, static_cast<int>(batch_records_max)));

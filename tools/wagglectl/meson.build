@@ -9,7 +9,8 @@ import_readers_lib = static_library('wagglectl_import_readers',
     'import/field_roles.cpp', 'import/field_survey.cpp', 'import/json_splitter.cpp', 'import/jsonl_reader.cpp',
     'import/lenient_json.cpp', 'import/text_values.cpp']),
   custom_target(kwargs: core_unit, output: 'import_paths.unity.cpp', input: [
-    'import/path_reader.cpp', 'import/path_roles.cpp', 'import/path_survey.cpp', 'import/vector_routes.cpp']),
+    'import/path_reader.cpp', 'import/path_roles.cpp', 'import/path_survey.cpp', 'import/vector_routes.cpp',
+    'import/weighted_fields.cpp']),
   custom_target(kwargs: core_unit, output: 'import_notations.unity.cpp', input: [
     'import/column_notations.cpp', 'import/date_notations.cpp', 'import/json_columns.cpp', 'import/json_scanner.cpp',
     'import/sparse_matrix.cpp', 'import/vector_notations.cpp', 'import/word_vector_reader.cpp']),
@@ -44,21 +45,23 @@ wagglectl_lib = static_library('wagglectl',
   custom_target(kwargs: core_unit, output: 'parser.unity.cpp', input: [
     'backup_schedule.cpp', 'backups.cpp', 'cli.cpp', 'cluster.cpp', 'cluster_backups.cpp', 'founding.cpp',
     'dry_run.cpp', 'duration_option.cpp', 'help.cpp', 'import_arguments.cpp', 'moves.cpp', 'node_names.cpp', 'point_commands.cpp',
-    'decrypt.cpp', 'tenancy.cpp', 'tenant_copies.cpp', 'graph/graph_commands.cpp', 'accounts.cpp', 'tenant_arguments.cpp', 'upgrade.cpp']),
+    'decrypt.cpp', 'tenancy.cpp', 'tenant_copies.cpp', 'graph/graph_commands.cpp', 'accounts.cpp', 'tenant_arguments.cpp', 'upgrade.cpp',
+    'reembed_command.cpp']),
   custom_target(kwargs: core_unit, output: 'shared_with_node.unity.cpp', input: ['completion.cpp', 'unlock.cpp']),
   custom_target(kwargs: async_unit, output: 'http_client.unity.cpp', input: ['http_client.cpp']),
   custom_target(kwargs: core_unit, output: 'import.unity.cpp', input: [
     'import/batch.cpp', 'import/batch_sender.cpp', 'import/import_ledger.cpp', 'import/import_state.cpp',
     'import/import_summary.cpp', 'import/importer.cpp', 'import/interruption.cpp', 'import/target_collection.cpp',
-    'import/collection_checks.cpp', 'import_command.cpp']),
+    'import/collection_checks.cpp', 'import/searched_texts.cpp', 'import_command.cpp']),
   custom_target(kwargs: core_unit, output: 'documents.unity.cpp', input: [
     'documents/document_client.cpp', 'documents/document_files.cpp', 'documents/document_import.cpp',
-    'documents/document_progress.cpp', 'documents/document_run.cpp', 'documents/front_matter.cpp']),
+    'documents/document_progress.cpp', 'documents/document_run.cpp', 'documents/front_matter.cpp',
+    'documents/reembedding_run.cpp']),
   custom_target(kwargs: core_unit, output: 'commands.unity.cpp', input: [
     'api.cpp', 'audit.cpp', 'backup_drill.cpp', 'backup_transfer.cpp', 'backup_work.cpp', 'collections.cpp',
     'console.cpp', 'disk_probe.cpp', 'doctor.cpp', 'doctor_judge.cpp', 'endpoint.cpp', 'doctor_hub.cpp', 'hub_connection.cpp', 'hub_keys.cpp',
     'ip_lists.cpp', 'keys.cpp', 'mcp.cpp', 'migrate.cpp', 'node_settings.cpp', 'search.cpp', 'status.cpp',
-    'compact.cpp', 'scrub.cpp', 'tenants.cpp', 'usage.cpp', 'doctor_damage.cpp', 'doctor_security.cpp']),
+    'compact.cpp', 'scrub.cpp', 'tenants.cpp', 'usage.cpp', 'doctor_damage.cpp', 'doctor_security.cpp', 'payload_cells.cpp']),
   override_options: cold_code, cpp_args: version_arg, link_with: graph_commands_lib,
   include_directories: root_inc,
   dependencies: [import_files_dep, apply_dep, audit_chain_dep, base_dep, boost_dep, hub_cores_dep, config_dep, net_http_dep, openssl_dep, peer_files_dep, cli11_dep, yaml_dep, threads_dep])

@@ -32,6 +32,7 @@ struct create_options {
   std::string description;
   std::string embedding_provider, language;  ///< "" = the node's default
   std::string quantization;  ///< "" = the node's default
+  weighted_fields text_fields;
 };
 
 struct search_options {

@@ -11,11 +11,11 @@
 #include "base/text_out.hpp"
 #include "tools/wagglectl/commands.hpp"
 #include "tools/wagglectl/json_access.hpp"
+#include "tools/wagglectl/payload_cells.hpp"
 
 namespace waggle::ctl {
 namespace {
 constexpr std::size_t argument_bytes_max = 16u << 20;
-constexpr std::size_t payload_columns = 100;
 
 command_failure usage(std::string text, std::string remedy = {}) {
   return {exit_code::usage, std::move(text), std::move(remedy)};
@@ -123,12 +123,13 @@ outcome<exit_code> print_search(command_context& context, const std::string& tar
   }
   const auto results = (*root)["results"];
   if (!results.is_array()) return command_failure(exit_code::failed, "The node's answer has no list of results");
+  payload_cells payloads(context, target.substr(0, target.find('/', std::string_view("/collections/").size())));
   std::vector<std::vector<std::string>> rows;
   for (const auto item : results.as_array()) {
     const json_value hit(item);
     const auto payload = hit["payload"].missing() ? hit["metadata"] : hit["payload"];
     rows.push_back({std::to_string(rows.size() + 1), score_text(hit["score"]), printable(text_of(hit["id"])),
-                    payload.missing() ? "" : printable(payload.to_text(), payload_columns)});
+                    payloads.cell_of(payload)});
   }
   print_table(context.io.out, {"#", "SCORE", "ID", "PAYLOAD"}, rows);
   return exit_code::ok;

@@ -9,6 +9,7 @@
 #include "tools/wagglectl/documents/document_run.hpp"
 #include "tools/wagglectl/import/collection_checks.hpp"
 #include "tools/wagglectl/import/text_values.hpp"
+#include "tools/wagglectl/import/weighted_fields.hpp"
 
 namespace waggle::ctl {
 namespace {
@@ -22,7 +23,9 @@ bool is_single_document(const source_file& file, const import_options& options) 
 
 bool has_only_documents(const source_list& sources, const import_options& options) {
   const auto& reader = options.reader;
-  const bool names_fields = reader.id_field_given || reader.text_field_given || !reader.vector_field.empty();
+  // The text of a document is its `content`, beside which its `title` can be a text field.
+  const bool names_other_text = reader.text_field_given && !has_field(reader.text_fields, "content");
+  const bool names_fields = reader.id_field_given || names_other_text || !reader.vector_field.empty();
   if (!sources.resumable || sources.exported || reader.describes_table() || names_fields) return false;
   if (!sources.several) return is_single_document(sources.files.front(), options);
   return std::ranges::all_of(sources.files, [](const source_file& file) { return file.format == "documents"; });
@@ -160,6 +163,8 @@ class document_import {
   outcome<void> check_collection() {
     report_.summary.collection = describe_collection(options_.collection, *collection_);
     if (!known_.empty()) report_.summary.collection += "; a document replaces the one with its id";
+    report_.summary.embeds_texts = collection_->embeds_texts;
+    check_text_fields(options_.collection, *collection_, options_.reader.text_fields, report_.warnings);
     return check_settings(options_, *collection_, "", report_.warnings);
   }
 
@@ -169,9 +174,11 @@ class document_import {
     state = in_quotes(options_.collection) +
             (options_.create ? " is new, with the metric " + metric : " does not exist; add --create");
     if (!unreachable_.empty()) state = in_quotes(options_.collection) + " was not checked: " + unreachable_;
+    report_.summary.embeds_texts = options_.embedding_provider != no_provider;
     if (report_.dry_run) return {};
     if (!options_.create) return no_such_collection(options_.collection);
-    const new_collection wanted{options_.reader.dimension, metric, options_.embedding_provider, options_.language};
+    new_collection wanted{options_.reader.dimension, metric, options_.embedding_provider, options_.language};
+    wanted.text_fields = options_.reader.text_fields;
     const auto made = target_collection(client(), options_.collection).create(wanted, std::nullopt, report_.warnings);
     if (!made) return made.error();
     if (made->hashes_words && options_.embedding_provider.empty())

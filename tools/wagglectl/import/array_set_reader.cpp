@@ -10,6 +10,7 @@
 #include "tools/wagglectl/import/sparse_matrix.hpp"
 #include "tools/wagglectl/import/text_values.hpp"
 #include "tools/wagglectl/import/vector_routes.hpp"
+#include "tools/wagglectl/import/weighted_fields.hpp"
 
 namespace waggle::ctl {
 namespace {
@@ -49,11 +50,21 @@ void array_set_reader::choose_copied_text() {
         names_a_text(name.substr(0, name.size() - (name.ends_with('s') ? 1 : 0))))
       texts.push_back(array);
   }
-  if (texts.size() > 1)
-    layout_.notes.emplace_back("several arrays may hold the text; choose one for keyword search with --text-field");
+  for (const auto* text : texts)
+    layout_.payload_texts.push_back({text->info().name, text->info().name, true, texts.size() == 1});
   if (texts.size() != 1) return;
   copied_text_ = texts.front();
   layout_.text = in_quotes(copied_text_->info().name) + " (copied to 'content')";
+}
+
+result<void> array_set_reader::choose_text_fields() {
+  for (const auto& field : options_.text_fields) {
+    if (const auto found = choose_items("text", field.key, true); !found) return found.error();
+    if (!options_.payload_wanted(field.key)) return left_out_text_field(field.key);
+  }
+  layout_.text_fields = options_.text_fields;
+  layout_.text = field_names(layout_.text_fields);
+  return {};
 }
 
 result<void> array_set_reader::choose_matrix() {
@@ -129,7 +140,7 @@ result<void> array_set_reader::open() {
   const auto texts = choose_items("text", options_.text_field, options_.text_field_given);
   if (!texts) return texts.error();
   ids_ = *ids;
-  texts_ = *texts;
+  texts_ = options_.text_fields.empty() ? *texts : nullptr;
   if (sparse_ == nullptr) layout_.vector = described(matrix_->info());
   if (ids_ != nullptr) layout_.id = in_quotes(ids_->info().name);
   if (texts_ != nullptr) layout_.text = in_quotes(texts_->info().name);
@@ -146,9 +157,9 @@ result<void> array_set_reader::open() {
     }
   }
   if (!left_out.empty()) layout_.notes.push_back("these arrays are left out: " + left_out);
-  if (texts_ == nullptr) choose_copied_text();
+  if (texts_ == nullptr && options_.text_fields.empty()) choose_copied_text();
   describe_benchmark();
-  return {};
+  return options_.text_fields.empty() ? result<void>() : choose_text_fields();
 }
 
 result<void> array_set_reader::resume_at(std::uint64_t /*offset*/, std::uint64_t consumed) {
@@ -201,7 +212,7 @@ read_event array_set_reader::read(import_record& out) {
   }
   for (const auto& renaming : payload.renamings()) warn(renaming);
   out.payload = payload.finish();
-  if (!copy_to_content(copy, out)) warn(std::string(no_room_for_content));
+  if (copied_text_ != nullptr) copy_to_content(copied_text_->info().name, copy, out);
   return read_event::record;
 }
 

@@ -31,6 +31,7 @@ class array_set_reader final : public record_reader {
   result<void> choose_matrix();
   result<void> choose_sparse_matrix();
   void choose_copied_text();
+  result<void> choose_text_fields();
   read_event read_vector(std::uint64_t row, import_record& out);
   /// The array that the user named, or else the one called `word` or its plural; null if there is none.
   result<stored_array*> choose_items(const std::string& word, const std::string& name, bool given) const;

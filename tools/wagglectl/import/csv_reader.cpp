@@ -128,6 +128,7 @@ std::vector<column_evidence> csv_reader::gather_evidence(byte_source& source, st
     ++records;
     const std::size_t width = std::min(row.size(), columns_.size());
     bool is_record = !path_columns_.empty() && (paths_.roles().nested_text || paths_.roles().vectors.replace_plain_vector());
+    is_record = is_record || !options_.text_fields.empty();
     for (std::size_t i = 0; i < width && !is_record; ++i) {
       const auto role = columns_[i].role;
       is_record = !row.text(i).empty() &&
@@ -313,7 +314,7 @@ read_event csv_reader::read(import_record& out) {
   if (!cells) return reject(cells.error().message);
   if (!read_nested_roles(*cells, out)) return read_event::reject;
   if (const auto id = lower_ascii(out.id);
-      !layout_.text.empty() && paths_.roles().copied_text.empty() && out.text.empty() && (id == "total" || id == "grand total"))
+      !layout_.text.empty() && layout_.text_fields.empty() && paths_.roles().copied_text.empty() && out.text.empty() && (id == "total" || id == "grand total"))
     return reject("it is a row of totals");
   if (!read_components(out)) return read_event::reject;
   payload_builder payload(options_, out.text);

@@ -28,6 +28,7 @@ std::vector<exported_collection> read_export_manifest(const std::filesystem::pat
     declared["dimension"].get_uint64(one.dimension);
     one.metric = text_of(declared["metric"]);
     one.embedding_provider = text_of(declared["embedding_provider"]);
+    one.vector_source = text_of(declared["vector_source"]);
     if (declared["text_analysis"].is_object()) one.text_analysis = declared["text_analysis"].to_text();
     one.has_named_vectors = declared["named_vectors"].is_object();
     for (const std::string_view name : {"description", "datatype", "optional_vector", "named_vectors"})

@@ -12,6 +12,7 @@ struct exported_collection {
   std::size_t dimension = 0;
   std::string metric;
   std::string embedding_provider;
+  std::string vector_source;       ///< "" if the manifest does not say
   std::string text_analysis;       ///< JSON, or ""
   std::string members;             ///< for creating the collection, besides those above: `,"description":"…"`
   bool has_named_vectors = false;  ///< the points alone do not tell their metrics and types

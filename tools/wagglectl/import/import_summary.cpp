@@ -14,7 +14,9 @@ void print_summary(std::ostream& out, const import_summary& summary) {
   const source_layout& layout = summary.layout;
   std::string format = summary.format + (layout.dialect.empty() ? "" : ", " + layout.dialect);
   if (summary.files > 1) format += "; " + std::to_string(summary.files) + " files";
-  std::string vector = layout.vector.empty() ? "none; the node embeds the text" : layout.vector;
+  std::string vector = layout.vector;
+  if (vector.empty())
+    vector = summary.embeds_texts ? "none; the node embeds the text" : "none; the text is found by its words";
   if (summary.dimension != 0) vector += ", dimension " + std::to_string(summary.dimension);
   std::string payload;
   for (std::size_t i = 0; i < std::min(layout.payload.size(), fields_max); ++i)

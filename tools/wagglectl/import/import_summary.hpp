@@ -15,7 +15,8 @@ struct import_summary {
   source_layout layout;       ///< with the notes of the whole import
   std::string generated_ids;  ///< how ids are made where the layout has none
   std::size_t dimension = 0;  ///< of the source's first vector; 0 = it has none
-  std::string collection;     ///< its state
+  bool embeds_texts = true;
+  std::string collection;  ///< its state
 };
 
 void print_summary(std::ostream& out, const import_summary& summary);

@@ -9,6 +9,7 @@
 #include <thread>
 
 #include "base/uuid.hpp"
+#include "tools/wagglectl/import/searched_texts.hpp"
 #include "tools/wagglectl/import/text_values.hpp"
 
 namespace waggle::ctl {
@@ -95,8 +96,10 @@ outcome<void> importer::adapt_to_collection() {
   if (collection_) reader.collection_vectors = collection_->named_vectors;
   // Without --create, an export joins points that release 0.1.0 may have imported with strings for ids.
   reader.integer_ids = (sources_.exported && options_.create) || (collection_ && collection_->has_named_vectors);
-  // Only a collection that was set up with a model can be expected to embed texts as the other vectors were.
-  reader.reject_missing_vectors = !options_.embed_missing && (!collection_ || collection_->hashes_words);
+  summary_.embeds_texts = reader.embeds_texts = collection_ ? collection_->embeds_texts : options_.embedding_provider != no_provider;
+  // Only a collection that was set up with a model can be expected to embed texts as the other vectors were, and only
+  // one that was set up with none to do without.
+  reader.reject_missing_vectors = !options_.embed_missing && (collection_ ? collection_->hashes_words : reader.embeds_texts);
   if (!collection_) {
     if (sources_.exported && (reader.dimension == 0 || sources_.exported->has_named_vectors))
       reader.dimension = sources_.exported->dimension;
@@ -144,6 +147,9 @@ outcome<void> importer::plan_collection(const std::deque<source_event>& first, b
   if (!exported && creates && record != first.end() && record->record.has_named_vectors && summary_.layout.named_vectors.empty())
     return usage("The named vectors of '" + options_.collection + "' cannot be inferred from the source",
                  "create the collection first, or import the file from its export's directory");
+  if (creates && !exported && !summary_.embeds_texts && dimension == 0 && !summary_.layout.vector.empty() && summary_.layout.named_vectors.empty() && record != first.end())
+    return usage("The first records have no vector, so the dimension of '" + options_.collection + "' cannot be inferred",
+                 "add --dimension N, or --no-vector for words alone");
   std::string metric = options_.metric.empty() ? summary_.layout.metric : options_.metric;
   if (exported && exported->has_named_vectors) metric = summary_.layout.metric;
   if (metric.empty()) metric = "cosine";
@@ -153,10 +159,12 @@ outcome<void> importer::plan_collection(const std::deque<source_event>& first, b
   summary_.collection = in_quotes(options_.collection) + " is new, with the metric " + metric;
   if (!options_.create) summary_.collection = in_quotes(options_.collection) + " does not exist; add --create";
   if (!unreachable_.empty()) summary_.collection = in_quotes(options_.collection) + " was not checked: " + unreachable_;
+  const bool guesses = summary_.layout.text_fields.empty();
+  planned_fields_ = guesses ? guess_text_fields(summary_.layout, first) : summary_.layout.text_fields;
   if (dry_run) return {};
   auto made = target_collection(http_client(where_, client_), options_.collection)
-                  .create({dimension, metric, options_.embedding_provider, options_.language, summary_.layout.named_vectors}, exported, warnings_);
-  if (!made && !options_.embedding_provider.empty() && summary_.dimension != 0)
+                  .create({dimension, metric, options_.embedding_provider, options_.language, summary_.layout.named_vectors, planned_fields_, guesses && !planned_fields_.empty()}, exported, warnings_);
+  if (!made && !options_.embedding_provider.empty() && summary_.embeds_texts && summary_.dimension != 0)
     return command_failure(made.error().code, made.error().message + "; the source has vectors of dimension " + std::to_string(dimension) + " in " + summary_.layout.vector,
                            "omit --embedding-provider, or add --no-vector to embed the texts instead");
   if (!made) return made.error();
@@ -193,6 +201,16 @@ outcome<void> importer::check_existing(const std::deque<source_event>& first) {
   return {};
 }
 
+void importer::settle_texts(const std::deque<source_event>& first) {
+  source_layout& layout = summary_.layout;
+  const weighted_fields& searched = collection_ ? collection_->text_fields : planned_fields_;
+  if (collection_ && (!layout.text_fields.empty() || fills_content(layout, searched)))
+    check_text_fields(options_.collection, *collection_, layout.text_fields, warnings_);
+  check_named_texts(layout, first, warnings_);
+  describe_searched_texts(searched, layout);
+  chain_->fit_texts_to(searched, collection_ && collection_->has_model());
+}
+
 outcome<void> importer::prepare(const import_state& start, bool dry_run) {
   if (auto adapted = adapt_to_collection(); !adapted) return adapted;
   chain_.emplace(sources_, options_.encoding, options_.reader);
@@ -202,6 +220,7 @@ outcome<void> importer::prepare(const import_state& start, bool dry_run) {
   if (resumed_) done_bytes_at_start_ = first.front().behind.done_bytes;
   describe_source(first);
   if (auto agreed = collection_ ? check_existing(first) : plan_collection(first, dry_run); !agreed) return agreed;
+  settle_texts(first);
   if (print_summary_) print_summary(io_.err, summary_);
   for (const auto& warning : warnings_) io_.err << "warning: " << printable(warning) << '\n';
   return {};
@@ -274,7 +293,7 @@ void importer::feed(batch_builder& builder, batch_queue& queue, import_ledger& l
       builder.count_reject();
       ++rejects_waiting;
     } else {
-      if (builder.empty() && !collection_->hashes_words) builder.limit_text_bytes(text_budget_.bytes());
+      if (builder.empty() && collection_->has_model()) builder.limit_text_bytes(text_budget_.bytes());
       if (!builder.fits(event.record) && !hand_over()) return;
       if (guard_) guard_->add(event.record);
       builder.add(event.record);

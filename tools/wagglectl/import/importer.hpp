@@ -63,6 +63,8 @@ class importer {
   void describe_source(const std::deque<source_event>& first);
   outcome<void> plan_collection(const std::deque<source_event>& first, bool dry_run);
   outcome<void> check_existing(const std::deque<source_event>& first);
+  /// Tells the user and the reader which texts the collection searches.
+  void settle_texts(const std::deque<source_event>& first);
   import_ledger::setup ledger_setup() const;
   import_report report_of(const import_ledger& ledger);
   void feed(batch_builder& builder, batch_queue& queue, import_ledger& ledger, source_cursor done);
@@ -81,6 +83,7 @@ class importer {
   source_fingerprint fingerprint_;
   std::string state_file_;
   std::optional<collection_facts> collection_;
+  weighted_fields planned_fields_;  ///< for a collection that is to be created
   std::optional<overwrite_guard> guard_;  ///< while generated ids may meet other points
   std::string unreachable_;  ///< why a dry run could not ask the node, or ""
   bool rejects_zeros_ = false;  ///< the collection's metric is cosine

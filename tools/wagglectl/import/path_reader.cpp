@@ -181,9 +181,12 @@ result<void> path_reader::complete(const json_value& record, import_record& out,
     out.has_named_vectors = true;
   }
   if (!sparse_.empty() && !has_own_sparse && out.has_vectors()) out.more.append(",\"sparse\":").append(sparse_);
+  if (roles_.sampled_vectors && !out.has_vectors() && !out.payload.empty())
+    if (const auto payload = payload_parser_.parse(out.payload))
+      if (auto safe = refuse_unsampled_vectors(*payload, *roles_.sampled_vectors); !safe) return safe;
   if (roles_.copied_text.empty() || out.has_text) return {};
   const auto text = find(record, roles_.copied_text);
-  if (text.is_string() && !copy_to_content(text.as_string(), out)) warnings.emplace_back(no_room_for_content);
+  if (text.is_string()) copy_to_content(roles_.copied_key, text.as_string(), out);
   return {};
 }
 

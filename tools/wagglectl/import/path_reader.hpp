@@ -46,6 +46,7 @@ class path_reader {
   // For JSON that is written as text. The text may belong to the document that was parsed last, so they take turns.
   std::array<lenient_json_parser, 2> parsers_;
   std::size_t next_parser_ = 0;
+  json_parser payload_parser_;
   std::string named_;   ///< the members of the record's `named_vectors`, each behind a comma
   std::string sparse_;  ///< the record's `sparse`
 };

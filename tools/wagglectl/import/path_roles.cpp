@@ -7,11 +7,19 @@
 
 #include "tools/wagglectl/import/path_survey.hpp"
 #include "tools/wagglectl/import/text_values.hpp"
+#include "tools/wagglectl/import/weighted_fields.hpp"
 
 namespace waggle::ctl {
 namespace {
 /// Elasticsearch and OpenSearch wrap a document in it.
 constexpr const char* hit_member = "_source";
+/// It is not UTF-8, so no field has this name.
+constexpr const char* no_field = "\xff";
+
+bool names_a_summary(std::string_view name) {
+  constexpr std::string_view names[] = {"title", "headline", "abstract", "summary", "description"};
+  return std::ranges::count(names, lower_ascii(name)) > 0;
+}
 
 /// Where databases and frameworks keep the fields of a record. The `text` of another object is that object's own.
 bool holds_own_fields(const path_profile* object) {
@@ -47,6 +55,9 @@ class path_chooser {
     if (auto chosen = choose_fields(vectors_elsewhere || routed); !chosen) return chosen.error();
     if (is_hit_) roles_.fields.objects.emplace_back(hit_member);
     if (!own_points && layout_.text.empty() && !layout_.vector.empty()) choose_text_beside_vector();
+    if (!options_.text_fields.empty())
+      if (auto kept = keep_text_fields(); !kept) return kept.error();
+    if (finds_vectors) roles_.sampled_vectors = names_of_vectors(paths_);
     return std::move(roles_);
   }
 
@@ -161,34 +172,56 @@ class path_chooser {
     return is_payload_member(field) ? options_.payload_wanted(field.name) : is_kept(*field.parent);
   }
 
+  std::string payload_key(const path_profile& field) const {
+    return is_payload_member(field) ? field.name : payload_key(*field.parent) + "." + field.name;
+  }
+
+  /// Up to here, the first of them has stood for the text.
+  result<void> keep_text_fields() {
+    roles_.fields.text = no_field;
+    roles_.nested_text = false;
+    for (const auto& [path, weight] : options_.text_fields) {
+      const auto* field = paths_.find(path);
+      if (field == nullptr && fields_.find(path) == nullptr && !fields_.fields().empty())
+        return with_paths(failure(
+            ec::validation_error,
+            "The source has no " + in_quotes(path) + " (--text-field); its fields are " + name_list(fields_.names())));
+      if (field != nullptr && !is_kept(*field)) return left_out_text_field(path);
+      auto key = field == nullptr ? path : payload_key(*field);
+      if (!has_field(layout_.text_fields, key)) layout_.text_fields.push_back({std::move(key), weight});
+    }
+    layout_.text = field_names(layout_.text_fields);
+    return {};
+  }
+
   void choose_text_beside_vector() {
     for (const auto& field : paths_.paths())
       if (field.name == "content" && field.values > 0 && is_payload_member(field) && is_kept(field)) return;
     auto texts = evident_texts();
     std::erase_if(texts, [this](const auto* text) { return !is_kept(*text); });
-    if (texts.size() != 1) {
-      suggest_text(std::move(texts));
-    } else if (const auto& path = texts.front()->path; is_hit_ && path == "_source.text") {
-      roles_.fields.text = path;
+    const auto* text = texts.size() == 1 ? texts.front() : nullptr;
+    if (text != nullptr && is_hit_ && text->path == "_source.text") {
+      roles_.fields.text = text->path;
       roles_.nested_text = true;
-      layout_.text = in_quotes(path);
-    } else {
-      roles_.copied_text = path;
-      layout_.text = in_quotes(path) + " (copied to 'content')";
+      layout_.text = in_quotes(text->path);
+      return;
     }
+    if (text != nullptr) {
+      roles_.copied_text = text->path;
+      roles_.copied_key = payload_key(*text);
+      layout_.text = in_quotes(text->path) + " (copied to 'content')";
+    }
+    list_payload_texts();
   }
 
-  void suggest_text(std::vector<const path_profile*> texts) {
-    if (texts.empty())
-      for (const auto& field : paths_.paths())
-        if (field.phrases > 0 && !field.repeated && field.path != roles_.fields.id && is_kept(field))
-          texts.push_back(&field);
-    if (texts.empty()) return;
-    std::vector<std::string> paths;
-    paths.reserve(texts.size());
-    for (const auto* text : texts) paths.push_back(text->path);
-    layout_.notes.push_back("keyword search does not look at " + name_list(paths) +
-                            "; choose the text, as with --text-field " + paths.front());
+  void list_payload_texts() {
+    for (const auto& field : paths_.paths()) {
+      if (field.repeated || field.path == roles_.fields.id || !is_kept(field)) continue;
+      const bool evident = 2 * field.texts > field.values && holds_own_fields(field.parent) &&
+                           (names_a_text(field.name) || names_a_summary(field.name));
+      if (evident || field.phrases > 0)
+        layout_.payload_texts.push_back({field.path, payload_key(field), evident, field.path == roles_.copied_text});
+    }
   }
 
   const field_survey& fields_;

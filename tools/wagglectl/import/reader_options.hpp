@@ -30,12 +30,22 @@ struct named_vector_layout {
   std::size_t dimension = 0;  ///< 0 for a sparse one
 };
 
+/// A member whose words are searched, and how many times they count.
+struct weighted_field {
+  std::string key;
+  std::uint32_t weight = 1;
+  bool operator==(const weighted_field&) const = default;
+};
+using weighted_fields = std::vector<weighted_field>;
+
 struct reader_options {
   std::string id_field = "id";
   std::string vector_field;  ///< "" = detected
   std::string text_field = "text";
   bool id_field_given = false;  ///< the source must have it then
   bool text_field_given = false;
+  /// Paths of texts that stay in the payload. `text_field` is the first of them then.
+  weighted_fields text_fields;
   bool no_vector = false;                   ///< no field is the vector
   std::vector<std::string> payload_fields;  ///< only these; empty = all
 
@@ -47,6 +57,7 @@ struct reader_options {
 
   std::size_t dimension = 0;            ///< 0 = learnt from the first vector
   bool reject_missing_vectors = false;  ///< else the node embeds the text of a record that lacks the others' vector
+  bool embeds_texts = true;             ///< else the node stores a text without a vector
   bool follows_vectors = false;         ///< an earlier file of the import had vectors
   std::int64_t now_ms = 0;              ///< a record that has expired by then is rejected
   bool accept_expired = false;          ///< it only gets a warning

@@ -12,6 +12,7 @@
 #include "tools/wagglectl/import/jsonl_reader.hpp"
 #include "tools/wagglectl/import/npy_reader.hpp"
 #include "tools/wagglectl/import/vecs_reader.hpp"
+#include "tools/wagglectl/import/weighted_fields.hpp"
 #include "tools/wagglectl/import/word_vector_reader.hpp"
 
 namespace waggle::ctl {
@@ -33,14 +34,14 @@ void record_reader::warn(const std::string& what) {
   if (warning.count++ == 0) warning.first_position = position_;
 }
 
-bool copy_to_content(std::string_view text, import_record& record) {
-  if (text.empty()) return true;
+void copy_to_content(const std::string& key, std::string_view text, import_record& record) {
+  if (text.empty()) return;
+  record.copied_from = key;
   std::string member = ",\"content\":";
   append_json_string(member, text);
-  if (record.payload.size() + member.size() > limits::payload_kib_max_default * 1024) return false;
+  if (record.payload.size() + member.size() > limits::payload_kib_max_default * 1024) return;
   record.text = text;
   record.has_text = true;
-  return true;
 }
 
 result<std::string_view> sample_of(buffered_input& in, bool& whole) {
@@ -64,6 +65,8 @@ read_event record_reader::next(import_record& out) {
   out.generated_id = false;
   out.integer_id = false;
   out.has_named_vectors = false;
+  out.joins_fields = false;
+  out.copied_from.clear();
   auto event = read(out);
   if (vectors_ && event != read_event::failed) event = add_vector(event, out);
   if (event == read_event::record) event = check(out);
@@ -112,6 +115,7 @@ read_event record_reader::check_id(import_record& out) {
 /// What every format must hold: the same limits that the node enforces, so that a bad record is named by its line here.
 read_event record_reader::check(import_record& out) {
   out.position = position_;
+  if (!out.has_vectors() && !layout_.text_fields.empty()) make_text_of_fields(layout_.text_fields, payload_parser_, out);
   if (!out.has_vectors() && !out.has_text) return reject("it has neither a vector nor a text");
   if (out.vector.size() > limits::dimension_max)
     return reject("its vector has more than " + std::to_string(limits::dimension_max) + " components");
@@ -121,7 +125,8 @@ read_event record_reader::check(import_record& out) {
   if (!out.has_vectors() && (!layout_.vector.empty() || options_.follows_vectors)) {
     if (options_.reject_missing_vectors)
       return reject("it has no vector, but other records have; --embed-missing lets the node embed its text");
-    warn("without a vector of its own, the node embeds its text");
+    warn(options_.embeds_texts ? "without a vector of its own, the node embeds its text"
+                               : "without a vector of its own, it is found by its words alone");
   }
   if (check_id(out) == read_event::reject) return read_event::reject;
   if (out.payload.size() > limits::payload_kib_max_default * 1024)

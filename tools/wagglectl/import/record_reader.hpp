@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "base/error.hpp"
+#include "base/json.hpp"
 #include "tools/wagglectl/import/buffered_input.hpp"
 #include "tools/wagglectl/import/reader_options.hpp"
 #include "tools/wagglectl/import/source_format.hpp"
@@ -38,14 +39,22 @@ struct import_record {
   bool generated_id = false;       ///< the record has no id of its own
   bool integer_id = false;         ///< it is sent as a JSON number
   bool has_named_vectors = false;  ///< they are in `more`; such a point needs no default vector
+  bool joins_fields = false;       ///< its text is made of its text fields
+  std::string copied_from;         ///< the payload key whose text is to be `content` as well, or ""
 
   bool has_vectors() const { return !vector.empty() || has_named_vectors; }
 };
 
-/// Gives a record the text that a member of its payload has. False if the payload has no room for it twice.
-bool copy_to_content(std::string_view text, import_record& record);
-inline constexpr std::string_view no_room_for_content =
-    "the payload has no room for a copy of the text, so keyword search does not find it; --text-field moves the text instead";
+/// Gives a record the text that its payload has at `key`, if the payload has room for it twice.
+void copy_to_content(const std::string& key, std::string_view text, import_record& record);
+
+/// A text that stays in the payload of a record with a vector.
+struct payload_text {
+  std::string path;      ///< in the source
+  std::string key;       ///< in the payload
+  bool evident = false;  ///< by its name
+  bool copied = false;   ///< to `content`
+};
 
 /// What a reader understood of its source, in words for the user.
 struct source_layout {
@@ -58,6 +67,8 @@ struct source_layout {
   std::string metric;                                        ///< as --metric takes it, if the source names one
   bool counts_lines = false;                                 ///< a position is a line, not a record's number
   std::vector<named_vector_layout> named_vectors;            ///< that a new collection needs
+  weighted_fields text_fields;                               ///< those of the options, as payload keys
+  std::vector<payload_text> payload_texts;                   ///< if the records have no `content`
 };
 
 /// How often something that the user must be told happened to a record.
@@ -128,6 +139,7 @@ class record_reader {
   read_event check(import_record& out);
   read_event check_id(import_record& out);
   std::map<std::string, record_warning> warnings_;
+  json_parser payload_parser_;
   record_reader* vectors_ = nullptr;
   bool over_ = false;
 };

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "tools/wagglectl/import/text_values.hpp"
+#include "tools/wagglectl/import/weighted_fields.hpp"
 
 namespace waggle::ctl {
 
@@ -139,10 +140,31 @@ const std::deque<source_event>& source_chain::look_ahead(std::size_t records) {
 void source_chain::next(source_event& out) {
   if (ahead_.empty()) {
     read(out);
-    return;
+  } else {
+    out = std::move(ahead_.front());
+    ahead_.pop_front();
   }
-  out = std::move(ahead_.front());
-  ahead_.pop_front();
+  if (out.what == read_event::record) fit_text(out.record);
+}
+
+void source_chain::fit_text(import_record& record) {
+  constexpr std::size_t usual_chunk_bytes = 2048;
+  const tally once{1, record.file, record.position};
+  if (record.joins_fields && has_model_ && record.text.size() > usual_chunk_bytes)
+    add_warning(
+        "its text fields get one vector, and the model may read only their start; a single --text-field is split into "
+        "chunks",
+        once);
+  if (record.copied_from.empty() || !record.has_vectors()) return;
+  if (has_field(searched_, record.copied_from)) {
+    record.text.clear();
+    record.has_text = false;
+  } else if (!record.has_text) {
+    add_warning(
+        "the payload has no room for a copy of the text, so keyword search does not find it; --text-field moves the "
+        "text instead",
+        once);
+  }
 }
 
 void source_chain::add_warning(const std::string& what, const tally& times) {

@@ -6,6 +6,7 @@
 #include <memory>
 #include <string>
 #include <unordered_set>
+#include <utility>
 #include <vector>
 
 #include "tools/wagglectl/import/opened_source.hpp"
@@ -37,6 +38,11 @@ class source_chain {
   /// The events up to so many records, which next() gives again.
   const std::deque<source_event>& look_ahead(std::size_t records);
   void next(source_event& out);
+  /// Before next(). A text that the collection searches where it is gets no copy in `content`.
+  void fit_texts_to(weighted_fields searched, bool has_model) {
+    searched_ = std::move(searched);
+    has_model_ = has_model;
+  }
 
   /// Of the first file.
   const source_layout& layout() const { return layout_; }
@@ -55,11 +61,14 @@ class source_chain {
   void compare_layout();
   void read(source_event& out);
   void check_repeat(const import_record& record);
+  void fit_text(import_record& record);
   void add_warning(const std::string& what, const tally& times);
 
   const source_list& sources_;
   std::string encoding_;
   reader_options options_;
+  weighted_fields searched_;
+  bool has_model_ = false;
   std::uint32_t file_ = 0;
   std::uint64_t bytes_before_ = 0;  ///< of the files before that one
   std::unique_ptr<opened_source> current_;

@@ -11,6 +11,7 @@
 
 #include "tools/wagglectl/import/extractor.hpp"
 #include "tools/wagglectl/import/source_format.hpp"
+#include "tools/wagglectl/import/source_stream.hpp"
 #include "tools/wagglectl/import/text_values.hpp"
 
 namespace waggle::ctl {
@@ -122,6 +123,7 @@ class source_lister {
     list_.several = true;
     for (const auto& argument : options_.sources)
       if (auto added = add_argument(argument); !added) return added.error();
+    if (options_.format == "auto") sort_out_word_vectors();
     const std::string skipped = std::to_string(skipped_.size()) + (skipped_.size() == 1 ? " file" : " files") +
                                 " of other formats (" + name_list(skipped_) + ")";
     if (list_.files.empty() && list_.extracted.empty())
@@ -135,6 +137,32 @@ class source_lister {
  private:
   static bool is_glob(const std::string& argument) {
     return argument.find_first_of("*?[") != std::string::npos && !path_exists(argument);
+  }
+
+  bool holds_word_vectors(const source_file& file) const {
+    if (file.format != "documents" || lower_ascii(file.path).find(".txt") == std::string::npos) return false;
+    std::error_code ignored;
+    if (!fs::is_regular_file(file.path, ignored)) return false;
+    const auto stream = source_stream::open(file.path, "auto", options_.encoding);
+    return stream && (*stream)->format() == source_format::word2vec;
+  }
+
+  /// GloVe's files end like documents. Beside real ones they are left out, because no collection takes both.
+  void sort_out_word_vectors() {
+    std::vector<std::string> names;
+    bool has_documents = options_.sync || !list_.extracted.empty();
+    for (auto& file : list_.files) {
+      if (holds_word_vectors(file)) {
+        file.format = "word2vec";
+        names.push_back(file.name);
+      }
+      has_documents = has_documents || file.format == "documents";
+    }
+    if (!has_documents || names.empty()) return;
+    std::erase_if(list_.files, [](const source_file& file) { return file.format == "word2vec"; });
+    list_.notes.push_back("left out: the vectors in " + name_list(names) +
+                          "; import them by themselves, or read them as text with --format documents");
+    if (list_.files.empty()) skipped_.insert(skipped_.end(), names.begin(), names.end());
   }
 
   result<source_list> one_file(const fs::path& path) {

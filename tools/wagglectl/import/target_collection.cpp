@@ -6,6 +6,7 @@
 
 #include "base/text_out.hpp"
 #include "tools/wagglectl/import/text_values.hpp"
+#include "tools/wagglectl/import/weighted_fields.hpp"
 #include "tools/wagglectl/json_access.hpp"
 #include "tools/wagglectl/json_fields.hpp"
 
@@ -35,6 +36,8 @@ void declare_named_vectors(json_writer& writer, const new_collection& wanted) {
 }
 
 collection_facts facts_of(const json_value& collection) {
+  const auto source = text_of(collection["vector_source"]);
+  const auto analysis = collection["text_analysis"];
   return {std::string(text_of(collection["created_at"])),
           number_of(collection["dimension"]),
           metric_option(text_of(collection["similarity_metric"])),
@@ -42,9 +45,15 @@ collection_facts facts_of(const json_value& collection) {
           collection["named_vectors"].is_object(),
           text_of(collection["embedding_provider"]) == "bm25",
           std::string(text_of(collection["embedding_provider"])),
-          std::string(text_of(collection["text_analysis"]["language"])),
-          named_vectors_of(collection["named_vectors"])};
+          std::string(text_of(analysis["language"])),
+          named_vectors_of(collection["named_vectors"]),
+          source != "client" && source != "none",
+          analysis.is_object() ? analysis.to_text() : "{}",
+          fields_of_analysis(analysis)};
 }
+
+/// What an earlier release answers to a setting that it lacks, or a node whose upgrade is not finalized.
+bool is_refusal(const command_failure& why) { return why.code == exit_code::failed || why.code == exit_code::conflict; }
 
 /// Joining the chunks of a text does not restore all of its white space.
 std::string without_space(std::string_view text) {
@@ -126,32 +135,77 @@ outcome<std::optional<collection_facts>> target_collection::find() {
   return found.error();
 }
 
-outcome<collection_facts> target_collection::create(const new_collection& wanted,
-                                                    const std::optional<exported_collection>& exported,
-                                                    std::vector<std::string>& notes) {
+std::string wanted_analysis(const std::string& language, const weighted_fields& fields, const std::string& exported) {
+  std::string analysis;
+  if (language.empty())
+    analysis = exported;
+  else
+    json_writer(analysis).begin_object().member("language", language).end_object();
+  // Any settings would turn on another tokenizer than that of a collection without them.
+  if (!fields.empty())
+    return analysis_with_fields(analysis.empty() ? R"({"tokenizer":"basic","accent_folding":false})" : analysis,
+                                fields);
+  json_parser parser;
+  const auto before = parser.parse(exported);
+  return before && (*before)["fields"].is_object() ? analysis_with_fields(analysis, fields_of_analysis(*before))
+                                                   : analysis;
+}
+
+outcome<collection_facts> target_collection::declare(const new_collection& wanted,
+                                                     const std::optional<exported_collection>& exported,
+                                                     std::string_view provider) {
   std::string body;
   json_writer writer(body);
   writer.begin_object().member("name", name_).member("metric", wanted.metric);
   if (wanted.dimension != 0 || (exported && exported->has_named_vectors)) writer.member("dimension", wanted.dimension);
   if (!wanted.named_vectors.empty()) declare_named_vectors(writer, wanted);
-  if (!wanted.embedding_provider.empty()) writer.member("embedding_provider", wanted.embedding_provider);
-  if (!wanted.language.empty())
-    writer.key("text_analysis").begin_object().member("language", wanted.language).end_object();
-  else if (exported && !exported->text_analysis.empty())
-    writer.member_raw("text_analysis", exported->text_analysis);
+  if (!provider.empty()) writer.member("embedding_provider", provider);
+  const auto analysis = wanted_analysis(wanted.language, wanted.text_fields, exported ? exported->text_analysis : "");
+  if (!analysis.empty()) writer.member_raw("text_analysis", analysis);
   if (exported) body += exported->members;
-  if (exported && !exported->embedding_provider.empty() && wanted.embedding_provider.empty()) {
-    std::string with_provider = body + ",\"embedding_provider\":";
-    append_json_string(with_provider, exported->embedding_provider);
-    const auto made = api_.post("/collections", with_provider + "}");
-    if (made) return facts_of(*made);
-    if (made.error().code != exit_code::failed) return made.error();
-    notes.push_back("the collection gets the node's default embedding provider, not " +
-                    in_quotes(exported->embedding_provider) + ": " + made.error().message);
-  }
   const auto made = api_.post("/collections", body + "}");
   if (!made) return made.error();
   return facts_of(*made);
+}
+
+bool target_collection::has_default_model() {
+  const auto stats = api_.get("/stats");
+  if (!stats || !(*stats)["providers"].is_array()) return false;
+  for (const auto element : (*stats)["providers"].as_array())
+    if (const json_value provider(element); provider["default"].is_bool() && provider["default"].as_bool())
+      return text_of(provider["name"]) != "bm25";
+  return false;
+}
+
+outcome<collection_facts> target_collection::create_as_exported(const new_collection& wanted,
+                                                                const exported_collection& exported,
+                                                                std::vector<std::string>& notes) {
+  const auto& provider = exported.embedding_provider;
+  // Every collection without a model shows bm25, but to name it is to choose word hashes.
+  if (provider == "bm25" && exported.vector_source != "word_hashes") {
+    auto made = declare(wanted, exported, exported.dimension != 0 && has_default_model() ? no_provider : "");
+    if (!made && is_refusal(made.error())) return declare(wanted, exported, provider);
+    if (made && !made->hashes_words)
+      notes.push_back("the collection gets the embedding provider " + in_quotes(made->embedding_provider) +
+                      "; if the export's vectors are word hashes, create it with --embedding-provider bm25");
+    return made;
+  }
+  auto made = declare(wanted, exported, provider);
+  if (made || provider.empty() || made.error().code != exit_code::failed) return made;
+  notes.push_back("the collection gets the node's default embedding provider, not " + in_quotes(provider) + ": " +
+                  made.error().message);
+  return declare(wanted, exported, "");
+}
+
+outcome<collection_facts> target_collection::create(const new_collection& wanted,
+                                                    const std::optional<exported_collection>& exported,
+                                                    std::vector<std::string>& notes) {
+  if (exported && wanted.embedding_provider.empty()) return create_as_exported(wanted, *exported, notes);
+  auto made = declare(wanted, exported, wanted.embedding_provider);
+  if (made || !wanted.guesses_text_fields || !is_refusal(made.error())) return made;
+  new_collection without_fields = wanted;
+  without_fields.text_fields.clear();
+  return declare(without_fields, exported, wanted.embedding_provider);
 }
 
 id_overlap target_collection::compare(const std::deque<source_event>& first, bool by_direction) {

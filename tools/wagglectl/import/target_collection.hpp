@@ -13,6 +13,9 @@
 
 namespace waggle::ctl {
 
+/// The provider of a collection that embeds nothing.
+inline constexpr std::string_view no_provider = "none";
+
 struct collection_facts {
   std::string created_at;  ///< tells it from a later one of the same name, which has the same id
   std::size_t dimension = 0;
@@ -22,6 +25,11 @@ struct collection_facts {
   bool hashes_words = false;  ///< its embedding provider is the built-in one, which is no model
   std::string embedding_provider, language;
   std::vector<named_vector_layout> named_vectors;
+  bool embeds_texts = true;   ///< else they are stored without a vector
+  std::string text_analysis;  ///< JSON
+  weighted_fields text_fields;
+
+  bool has_model() const { return embeds_texts && !hashes_words; }
 };
 
 /// A `dimension` of 0 and empty texts leave the choice to the export or the node.
@@ -29,7 +37,13 @@ struct new_collection {
   std::size_t dimension = 0;
   std::string metric, embedding_provider, language;
   std::vector<named_vector_layout> named_vectors;  ///< they get the metric too
+  weighted_fields text_fields;
+  bool guesses_text_fields = false;  ///< a node that refuses them creates it without
 };
+
+/// The JSON of the `text_analysis` with which to create a collection, or "". `exported` is that of an export, or "".
+std::string wanted_analysis(const std::string& language, const weighted_fields& fields,
+                            const std::string& exported = {});
 
 /// Of some records, those whose ids have points already.
 struct id_overlap {
@@ -58,6 +72,12 @@ class target_collection {
   id_overlap compare_batch(const std::vector<import_record>& records, bool by_direction);
 
  private:
+  outcome<collection_facts> declare(const new_collection& wanted, const std::optional<exported_collection>& exported,
+                                    std::string_view provider);
+  outcome<collection_facts> create_as_exported(const new_collection& wanted, const exported_collection& exported,
+                                               std::vector<std::string>& notes);
+  bool has_default_model();
+
   node_api api_;
   std::string name_;
 };

@@ -12,6 +12,9 @@ namespace waggle::ctl {
 namespace {
 using path_list = std::vector<const path_profile*>;
 
+/// So many numbers are rarely anything but a vector.
+constexpr std::size_t long_enough = 16;
+
 template <class Wanted>
 path_list paths_where(const path_survey& survey, Wanted wanted) {
   path_list found;
@@ -63,7 +66,6 @@ bool is_evident_dense(const path_profile& field) {
 
 /// Too much like a vector to embed the text without asking.
 bool is_suspicious(const path_profile& field) {
-  constexpr std::size_t long_enough = 16;
   if (field.opaque > 0 &&
       (ends_like_a_vector(field.name) || (field.parent != nullptr && ends_like_a_vector(field.parent->name))))
     return true;
@@ -213,6 +215,30 @@ result<vector_routes> choose_routes(const path_survey& survey, const reader_opti
   if (out.routes.empty())
     if (auto safe = refuse_vectors_in_payload(survey); !safe) return safe.error();
   return out;
+}
+
+name_set names_of_vectors(const path_survey& survey) {
+  name_set names;
+  for (const auto& field : survey.paths())
+    if (field.dense + field.matrices + field.sparse + field.opaque > 0) names.insert(field.name);
+  return names;
+}
+
+result<void> refuse_unsampled_vectors(const json_value& payload, const name_set& sampled) {
+  path_survey survey;
+  for (const auto member : payload.as_object()) survey.see_member(member.key, json_value(member.value));
+  for (const auto& field : survey.paths()) {
+    const bool is_plain_vector =
+        field.dense > 0 && field.dimension >= 2 &&
+        (ends_like_a_vector(field.name) || (field.fractional && field.dimension >= long_enough));
+    if (sampled.contains(field.name) || !((field.parent == nullptr && is_plain_vector) || is_suspicious(field)))
+      continue;
+    return failure(ec::validation_error,
+                   in_quotes(field.path) +
+                       " looks like a vector, which the first records lack; import such records "
+                       "by themselves, or add --no-vector to keep it in the payload and embed the text");
+  }
+  return {};
 }
 
 result<void> settle_routes(std::vector<vector_route>& routes, const reader_options& options, source_layout& layout) {

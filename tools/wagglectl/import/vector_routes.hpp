@@ -1,5 +1,6 @@
 #pragma once
 // Decides which nested, named and sparse vectors of a source become which vectors of a point. Pure; any thread.
+#include <set>
 #include <string>
 #include <vector>
 
@@ -33,5 +34,11 @@ bool needs_route(const path_survey& survey, const path_profile& field);
 result<vector_routes> choose_routes(const path_survey& survey, const reader_options& options, bool has_plain_vector);
 /// Gives the routes the vectors of the collection, or of a new one, and describes them in `layout`.
 result<void> settle_routes(std::vector<vector_route>& routes, const reader_options& options, source_layout& layout);
+
+using name_set = std::set<std::string>;
+/// The names, without their paths, under which the sample has anything like a vector.
+name_set names_of_vectors(const path_survey& survey);
+/// Fails if the payload of a text has a vector under another name than these.
+result<void> refuse_unsampled_vectors(const json_value& payload, const name_set& sampled);
 
 }  // namespace waggle::ctl

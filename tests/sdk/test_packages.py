@@ -31,6 +31,8 @@ def test_python_types(python_sdk):
             assert_type(await other.search_text("c", "bees"), SearchResult)
             assert_type(await other.upsert_table("c", "rows.parquet", id_column=False), TableResult)
             assert_type(await other.cypher("RETURN $a", {"a": 1}, read_only=True), CypherResult)
+            assert_type(client.reembed("c", "small").total, int)
+            assert_type((await other.wait_until_embedded("c")).failed, int)
             client.upsert_table("c", [1.0])  # type: ignore[arg-type]
             client.search("c", [1.0], limt=1)  # type: ignore[call-arg]
             await other.get("c", 1.5)  # type: ignore[arg-type]

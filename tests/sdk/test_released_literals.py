@@ -9,6 +9,7 @@ func main() {
     _ = waggle.Point{waggle.StringID("a"), nil, nil, nil, nil, 0}
     _ = waggle.SearchOptions{"", 0, 0, nil, nil, nil, false, nil}
     _ = waggle.CollectionConfig{3, "", "", nil, nil, "", nil, "", nil, 0}
+    _ = waggle.Collection{"", "", "", 0, "", nil, "", 0, 0, 0, ""}
     _ = waggle.Hit{"a", 1, nil, nil, nil, nil}
     _ = waggle.Quota{"", limit, limit, limit, limit, nil}
 }

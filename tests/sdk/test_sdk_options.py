@@ -54,6 +54,7 @@ def samples(running):
         type: {name: value for name, value in sample(schemas[schema], schemas).items() if name not in left_out}
         for type, (schema, left_out) in TYPES.items()
     }
+    made["TextAnalysis"]["fields"] = made["CollectionConfig"]["text_analysis"]["fields"] = {"key": 3}
     made["CollectionConfig"]["named_vectors"] = {"key": {"dimension": 3}}
     return made
 

@@ -66,13 +66,14 @@ func (c *Client) Delete(ctx context.Context, collection string, ids []ID, option
 }
 
 func writeBatches[T any](ctx context.Context, c *Client, path, member, collection string, items []T, options []WriteOption) (BatchResult, error) {
-	send := func(batch []json.RawMessage, _ []int, requestID string) ([]batchRow, error) {
+	send := func(batch []json.RawMessage, _ []int, requestID string) ([]batchRow, *Response, error) {
 		next := post(path, map[string]any{"collection": exactString(collection), member: batch})
 		next.requestID = requestID
-		rows, _, err := c.sendBatch(ctx, next, len(batch))
-		return rows, err
+		return c.sendBatch(ctx, next, len(batch))
 	}
-	return sendBatches(batchWriter{client: c, send: send, deletes: member == "ids"}, items, options)
+	isText := func(int) bool { return member == "texts" }
+	writer := batchWriter{client: c, send: send, isText: isText, deletes: member == "ids", maxBytes: maxBatchBytes}
+	return sendBatches(writer, items, options)
 }
 
 func sendBatches[T any](w batchWriter, items []T, options []WriteOption) (BatchResult, error) {
@@ -80,7 +81,7 @@ func sendBatches[T any](w batchWriter, items []T, options []WriteOption) (BatchR
 	if err != nil {
 		return BatchResult{}, err
 	}
-	w.requestID = requestID
+	w.requestID, w.budget = requestID, textBudget{level: firstLevel}
 	for index := 0; index < len(items) && err == nil; index++ {
 		err = w.add(items[index])
 	}
@@ -100,12 +101,16 @@ func sendBatches[T any](w batchWriter, items []T, options []WriteOption) (BatchR
 
 // batchWriter collects encoded items, and sends them when a batch is full.
 type batchWriter struct {
-	client    *Client
-	send      func(items []json.RawMessage, indexes []int, requestID string) ([]batchRow, error)
+	client *Client
+	send   func(items []json.RawMessage, indexes []int, requestID string) ([]batchRow, *Response, error)
+	// isText says whether the request embeds an item. If it is nil, none is embedded.
+	isText    func(index int) bool
 	deletes   bool
+	maxBytes  int
 	requestID string
 	result    BatchResult
 
+	budget  textBudget
 	sent    int
 	items   []json.RawMessage
 	indexes []int
@@ -121,7 +126,7 @@ func (w *batchWriter) add(item any) error {
 		w.result.Failures = append(w.result.Failures, ItemFailure{index, "VALIDATION_ERROR", err.Error()})
 		return nil
 	}
-	if w.bytes+len(encoded) > maxBatchBytes {
+	if w.bytes+len(encoded) > w.maxBytes {
 		if err := w.flush(); err != nil {
 			return err
 		}
@@ -157,13 +162,43 @@ func (c *Client) sendBatch(ctx context.Context, next call, count int) ([]batchRo
 }
 
 func (w *batchWriter) flush() error {
-	if len(w.items) == 0 {
-		return nil
+	for len(w.items) > 0 {
+		rows, err := w.sendPart()
+		if err != nil {
+			return err
+		}
+		w.account(rows)
+		w.sent, w.items, w.indexes = w.sent+1, w.items[len(rows):], w.indexes[len(rows):]
 	}
-	rows, err := w.send(w.items, w.indexes, fmt.Sprintf("%s.%d", w.requestID, w.sent))
-	if err != nil {
-		return err
+	w.items, w.indexes, w.bytes = nil, nil, 0
+	return nil
+}
+
+// sendPart sends the first items, as many as the budget allows, and returns a row for each.
+func (w *batchWriter) sendPart() ([]batchRow, error) {
+	works := make([]int, len(w.items))
+	for n, item := range w.items {
+		if w.isText != nil && w.isText(w.indexes[n]) {
+			works[n] = workOfText(item)
+		}
 	}
+	var conflict error
+	for _, next := range w.budget.cuts(works) {
+		rows, response, err := w.send(w.items[:next.count], w.indexes[:next.count], fmt.Sprintf("%s.%d", w.requestID, w.sent))
+		if err == nil {
+			w.budget.record(next, response.deadlineShare)
+		}
+		if !errors.Is(err, ErrConflict) {
+			return rows, err
+		}
+		if conflict == nil {
+			conflict = err
+		}
+	}
+	return nil, conflict
+}
+
+func (w *batchWriter) account(rows []batchRow) {
 	for n, row := range rows {
 		index, code := w.indexes[n], strings.ToUpper(row.ErrorType)
 		switch {
@@ -177,6 +212,4 @@ func (w *batchWriter) flush() error {
 			w.result.Failures = append(w.result.Failures, ItemFailure{index, code, row.Error})
 		}
 	}
-	w.sent, w.items, w.indexes, w.bytes = w.sent+1, nil, nil, 0
-	return nil
 }

@@ -43,6 +43,8 @@ type TextAnalysis struct {
 	AccentFolding *bool  `json:"accent_folding,omitempty"`
 	// StopWords is a bool or a []string.
 	StopWords any `json:"stop_words,omitempty"`
+	// Fields are the payload keys that are searched by words, with their weights.
+	Fields map[string]int `json:"fields,omitempty"`
 }
 
 // CollectionConfig describes a collection and its default vector. A zero field takes the node's default.
@@ -87,6 +89,13 @@ type Collection struct {
 
 func (c Collection) complete() bool { return c.Name != "" }
 
+// CollectionWithSource also says where the collection's vectors come from.
+type CollectionWithSource struct {
+	Collection
+	// VectorSource is "automatic", "model", "word_hashes", "client" or "none"; empty if the server is older than 0.3.0.
+	VectorSource string `json:"vector_source"`
+}
+
 // CreateCollection fails with [ErrConflict] if the name is taken.
 func (c *Client) CreateCollection(ctx context.Context, name string, config CollectionConfig, options ...WriteOption) (Collection, error) {
 	return c.CreateCollectionWith(ctx, name, NewCollection{CollectionConfig: config}, options...)
@@ -103,11 +112,17 @@ func (c *Client) CreateCollectionWith(ctx context.Context, name string, config N
 
 // GetCollection fails with [ErrNotFound] if the tenant has no such collection.
 func (c *Client) GetCollection(ctx context.Context, name string) (Collection, error) {
+	all, err := c.GetCollectionWithSource(ctx, name)
+	return all.Collection, err
+}
+
+// GetCollectionWithSource is [Client.GetCollection] with the source of the vectors.
+func (c *Client) GetCollectionWithSource(ctx context.Context, name string) (CollectionWithSource, error) {
 	path, err := collectionPath(name)
 	if err != nil {
-		return Collection{}, err
+		return CollectionWithSource{}, err
 	}
-	return read[Collection](c.get(ctx, path))
+	return read[CollectionWithSource](c.get(ctx, path))
 }
 
 type collectionsReply struct {

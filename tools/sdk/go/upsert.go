@@ -44,13 +44,13 @@ func (c *Client) UpsertPoints(ctx context.Context, collection string, points []N
 	if err != nil {
 		return BatchResult{}, err
 	}
-	send := func(items []json.RawMessage, indexes []int, requestID string) ([]batchRow, error) {
+	send := func(items []json.RawMessage, indexes []int, requestID string) ([]batchRow, *Response, error) {
 		next := post(path+"/points", upsertBody{items, chunking})
 		next.requestID = requestID
 		response, err := c.send(ctx, next)
 		body, err := read[upsertReply](response, err)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		// The node does not repeat the ids of vectors that all have one.
 		if body.IDs == nil {
@@ -59,13 +59,14 @@ func (c *Client) UpsertPoints(ctx context.Context, collection string, points []N
 			}
 		}
 		if len(body.IDs) != len(items) {
-			return nil, response.unexpected(nil)
+			return nil, nil, response.unexpected(nil)
 		}
 		rows := make([]batchRow, len(items))
 		for n, id := range body.IDs {
 			rows[n] = batchRow{Status: "ok", ID: id}
 		}
-		return rows, nil
+		return rows, response, nil
 	}
-	return sendBatches(batchWriter{client: c, send: send}, points, options)
+	isText := func(index int) bool { return points[index].Text != "" && len(points[index].Vector) == 0 }
+	return sendBatches(batchWriter{client: c, send: send, isText: isText, maxBytes: maxBatchBytes}, points, options)
 }

@@ -10,7 +10,7 @@ from typing import Any
 
 import numpy as np
 
-from waggle_client import AsyncClient, Client, Point, Response, Sparse, Text, WaggleError, path_segment
+from waggle_client import AsyncClient, Client, NewDocument, Point, Response, Sparse, Text, WaggleError, path_segment
 
 
 def to_vector(value: Any) -> Any:
@@ -31,6 +31,10 @@ def to_native(members: dict[str, Any]) -> dict[str, Any]:
             native[name] = (Point(**to_native(point)) for point in value)
         elif name == "texts":
             native[name] = [Text(text.pop("id", None), **text) for text in value]
+        elif name == "document":
+            native[name] = NewDocument(**value)
+        elif name == "documents":
+            native[name] = (NewDocument(**document) for document in value)
         elif name == "queries":
             native[name] = [to_native(query) for query in value]
         elif name == "tls":

@@ -130,6 +130,11 @@ async Task<object?> RunAsync(WaggleClient client, string? op, JsonNode arguments
         await client.DeleteCollectionAsync(name, requestId, token);
         return null;
     }
+    if (op == "delete_document")
+    {
+        await client.DeleteDocumentAsync(name, Native<PointId>(arguments["id"]), requestId, token);
+        return null;
+    }
     if (op == "request")
     {
         var path = (string?)arguments["path"]
@@ -137,6 +142,7 @@ async Task<object?> RunAsync(WaggleClient client, string? op, JsonNode arguments
         var response = await client.RequestAsync(new((string)arguments["method"]!), path, Native<RequestOptions>(arguments), requestId, token);
         return new { response.Status, Body = response.Json<JsonNode>() };
     }
+    var wait = TimeSpan.FromSeconds((double?)arguments["wait"] ?? 0);
     return op switch
     {
         "create_collection" => await client.CreateCollectionAsync(name, Native<CollectionConfig>(arguments), requestId, token),
@@ -156,6 +162,14 @@ async Task<object?> RunAsync(WaggleClient client, string? op, JsonNode arguments
         "search_text" => await client.SearchTextAsync(name, (string)arguments["query"]!, Native<SearchOptions>(arguments), token),
         "search_hybrid" => await client.SearchHybridAsync(name, Native<HybridQuery>(arguments), token),
         "search_batch" => await client.SearchBatchAsync(name, Native<Query[]>(arguments["queries"]), token),
+        "put_document" => await client.PutDocumentAsync(name, Native<NewDocument>(arguments["document"]), requestId, token),
+        "put_documents" => await client.PutDocumentsAsync(name, Native<NewDocument[]>(arguments["documents"]), requestId, token),
+        "get_document" => await client.GetDocumentAsync(name, Native<PointId>(arguments["id"]), new() { WithText = (bool?)arguments["with_text"] ?? true, Wait = wait }, token),
+        "page_documents" => await client.PageDocumentsAsync(name, Native<DocumentPageOptions>(arguments), token),
+        "list_documents" => await client.ListDocumentsAsync(name, Native<DocumentPageOptions>(arguments) with { Limit = (int?)arguments["page_size"] ?? 100 }, token).ToListAsync(token),
+        "backlog" => await client.BacklogAsync(name, new(wait, (long?)arguments["until_chunks"] ?? 0), token),
+        "wait_until_embedded" => await client.WaitUntilEmbeddedAsync(name, token),
+        "reembed" => await client.ReembedAsync(name, (string)arguments["provider"]!, token),
         "cypher" => await client.CypherAsync((string)arguments["query"]!, Parameter(arguments["params"]), StatementOptions(arguments), requestId, token),
         "usage" => await client.UsageAsync(token),
         "quota" => await client.QuotaAsync(token),

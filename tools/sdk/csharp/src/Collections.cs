@@ -17,7 +17,11 @@ public sealed record Sharding(int ShardCount);
 public enum Tokenizer { Standard, Code, Basic }
 
 /// <summary>How texts are split into words. StopWords is true, false, or a JsonArray of words.</summary>
-public sealed record TextAnalysis(string? Language = null, Tokenizer? Tokenizer = null, bool? AccentFolding = null, JsonNode? StopWords = null);
+public sealed record TextAnalysis(string? Language = null, Tokenizer? Tokenizer = null, bool? AccentFolding = null, JsonNode? StopWords = null)
+{
+    /// <summary>The payload keys that are searched by words, with their weights.</summary>
+    public IReadOnlyDictionary<string, int>? Fields { get; init; }
+}
 
 /// <summary>Null takes the node's default.</summary>
 public abstract record VectorConfig
@@ -62,4 +66,8 @@ public sealed record CollectionInfo(
     long DocumentCount,
     long SizeBytes,
     string Status,
-    JsonObject? NamedVectors = null);
+    JsonObject? NamedVectors = null)
+{
+    /// <summary><c>automatic</c>, <c>model</c>, <c>word_hashes</c>, <c>client</c> or <c>none</c>. Null if the server is older than 0.3.0.</summary>
+    public string? VectorSource { get; init; }
+}

@@ -10,7 +10,7 @@ namespace Waggle;
 /// A client of one node, or of several nodes of one cluster. Threads can share it. To repeat a write whose outcome is
 /// unknown, pass <see cref="WaggleException.RequestId"/> as its <c>requestId</c>, with the same other arguments.
 /// </summary>
-public sealed class WaggleClient : IDisposable
+public sealed partial class WaggleClient : IDisposable
 {
     private const int MaxBatchQueries = 100;
 

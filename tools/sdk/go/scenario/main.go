@@ -84,7 +84,7 @@ func run(ctx context.Context, client *waggle.Client, s step, args arguments) (an
 	case "create_collection":
 		return client.CreateCollectionWith(ctx, args.Name, parse[waggle.NewCollection](s.Args), write...)
 	case "get_collection":
-		return client.GetCollection(ctx, args.Name)
+		return client.GetCollectionWithSource(ctx, args.Name)
 	case "list_collections":
 		return client.ListCollections(ctx)
 	case "delete_collection":
@@ -135,7 +135,7 @@ func run(ctx context.Context, client *waggle.Client, s step, args arguments) (an
 	case "request":
 		return request(ctx, client, s.Args, write)
 	}
-	panic("unknown op " + s.Op)
+	return runOnDocuments(ctx, client, s, write)
 }
 
 func reply(result any, err error) members {

@@ -5,8 +5,8 @@ use std::{fs, io};
 
 use waggle_client::serde_json::{self, from_value};
 use waggle_client::{
-    Client, CypherOptions, Error, Id, NewPoint, Options, PageOptions, Point, Query, Request, Result, Text, Tls, Value,
-    json, path_segment,
+    BacklogOptions, Client, CypherOptions, DocumentOptions, DocumentPageOptions, Error, Id, NewDocument, NewPoint,
+    Options, PageOptions, Point, Query, Request, Result, Text, Tls, Value, json, path_segment,
 };
 
 /// Converts JSON to the type that the place of the call asks for.
@@ -91,6 +91,7 @@ fn run(connected: &Client, step: &Value) -> Result<Value> {
     let args = &step["args"];
     let name = args["collection"].as_str().or(args["name"].as_str()).unwrap_or_default();
     let id = || -> Id { native!(args["id"]) };
+    let wait = Duration::from_secs_f64(args["wait"].as_f64().unwrap_or_default());
     let query = || -> Query { native!(args) };
     let write = args["request_id"].as_str().map_or_else(|| Ok(client.write()), |id| client.with_request_id(id))?;
     Ok(match text(&step["op"]) {
@@ -130,6 +131,27 @@ fn run(connected: &Client, step: &Value) -> Result<Value> {
             let queries: Vec<Query> = native!(args["queries"]);
             json!(client.search_batch(name, &queries)?)
         }
+        "put_document" => json!(write.put_document(name, &native!(args["document"]))?),
+        "put_documents" => {
+            let documents: Vec<NewDocument> = native!(args["documents"]);
+            json!(write.put_documents(name, documents)?)
+        }
+        "get_document" => {
+            let options = DocumentOptions { without_text: args["with_text"] == false, wait };
+            json!(client.get_document(name, text(&args["id"]), &options)?)
+        }
+        "page_documents" => json!(client.page_documents(name, &native!(args))?),
+        "list_documents" => {
+            let options = DocumentPageOptions { limit: native!(args["page_size"]), ..native!(args) };
+            json!(client.list_documents(name, options).collect::<Result<Vec<_>>>()?)
+        }
+        "delete_document" => write.delete_document(name, text(&args["id"])).map(|()| Value::Null)?,
+        "backlog" => {
+            let until_chunks = args["until_chunks"].as_u64().unwrap_or_default();
+            json!(client.backlog(name, &BacklogOptions { wait, until_chunks })?)
+        }
+        "wait_until_embedded" => json!(client.wait_until_embedded(name)?),
+        "reembed" => json!(client.reembed(name, text(&args["provider"]))?),
         "cypher" => {
             let timeout = args["timeout"].as_f64().map(Duration::from_secs_f64);
             let options = CypherOptions { timeout, read_only: args["read_only"] == true };

@@ -8,9 +8,10 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use ureq::http::Method;
 
+use crate::text_budget::{TextBudget, work_of_text};
 use crate::values::finite;
 use crate::wire::{Call, encode};
-use crate::{Client, Error, Hit, Id, Response, Result, Sparse, Vector, Write};
+use crate::{Client, Error, ErrorKind, Hit, Id, Response, Result, Sparse, Vector, Write};
 
 const MAX_BATCH_BYTES: usize = 8 << 20;
 
@@ -137,21 +138,24 @@ impl Write<'_> {
     ) -> Result<BatchResult> {
         let client = self.client;
         let opening = format!(r#"{{"collection":{},"{member}":["#, Value::from(collection));
-        self.send_batches(items, member == "ids", &|items, indexes, request_id| {
+        let is_text = |_: usize| member == "texts";
+        let route = Route { is_text: &is_text, deletes: member == "ids", ..Route::PLAIN };
+        self.send_batches(items, route, &|items, indexes, request_id| {
             let body = [opening.as_bytes(), items, b"]}"].concat();
             let call = Call { body, request_id: Some(request_id), ..Call::new(Method::POST, path) };
-            rows(&client.send(call)?, indexes.len())
+            let response = client.send(call)?;
+            Ok((rows(&response, indexes.len())?, response))
         })
     }
 
     pub(crate) fn send_batches(
         self,
         mut items: impl Iterator<Item = Result<Vec<u8>>>,
-        deletes: bool,
+        route: Route<'_>,
         send: SendBatch<'_>,
     ) -> Result<BatchResult> {
-        let result = BatchResult::default();
-        let mut writer = BatchWriter { write: &self, send, deletes, result, sent: 0, items: vec![], indexes: vec![] };
+        let (result, budget) = (BatchResult::default(), TextBudget::new());
+        let mut writer = BatchWriter { write: &self, send, route, result, budget, sent: 0, items: vec![], bytes: 0 };
         let outcome = items.try_for_each(|item| writer.add(item)).and_then(|()| writer.flush());
         let mut result = writer.result;
         result.failures.sort_by_key(|failure| failure.index);
@@ -186,18 +190,32 @@ pub(crate) fn rows(response: &Response, count: usize) -> Result<Vec<Row>> {
 }
 
 /// Takes the items separated by commas, their indexes and the request id. Gives a row for each item.
-type SendBatch<'a> = &'a dyn Fn(&[u8], &[usize], String) -> Result<Vec<Row>>;
+type SendBatch<'a> = &'a dyn Fn(&[u8], &[usize], String) -> Result<(Vec<Row>, Response)>;
+
+/// How the items of a route are batched.
+pub(crate) struct Route<'a> {
+    /// Whether the request embeds the item with this index.
+    pub is_text: &'a dyn Fn(usize) -> bool,
+    pub deletes: bool,
+    pub max_bytes: usize,
+}
+
+impl Route<'_> {
+    pub const PLAIN: Self = Self { is_text: &|_| false, deletes: false, max_bytes: MAX_BATCH_BYTES };
+}
 
 /// Collects encoded items, and sends them when a batch is full.
 struct BatchWriter<'a> {
     write: &'a Write<'a>,
     send: SendBatch<'a>,
-    deletes: bool,
+    route: Route<'a>,
     result: BatchResult,
+    budget: TextBudget,
     sent: usize,
-    /// Separated by commas.
-    items: Vec<u8>,
-    indexes: Vec<usize>,
+    /// With their indexes.
+    items: Vec<(usize, Vec<u8>)>,
+    /// Of the items and the commas between them.
+    bytes: usize,
 }
 
 impl BatchWriter<'_> {
@@ -213,34 +231,56 @@ impl BatchWriter<'_> {
                 return Ok(());
             }
         };
-        if self.items.len() + encoded.len() > MAX_BATCH_BYTES {
+        if self.bytes + encoded.len() > self.route.max_bytes {
             self.flush()?;
         }
-        if !self.items.is_empty() {
-            self.items.push(b',');
-        }
-        self.items.extend(encoded);
-        self.indexes.push(index);
-        if self.indexes.len() == self.write.client.options.batch_size { self.flush() } else { Ok(()) }
+        self.bytes += usize::from(!self.items.is_empty()) + encoded.len();
+        self.items.push((index, encoded));
+        if self.items.len() == self.write.client.options.batch_size { self.flush() } else { Ok(()) }
     }
 
     fn flush(&mut self) -> Result<()> {
-        let (items, indexes) = (mem::take(&mut self.items), mem::take(&mut self.indexes));
-        if indexes.is_empty() {
-            return Ok(());
-        }
-        let rows = (self.send)(&items, &indexes, format!("{}.{}", self.write.request_id, self.sent))?;
-        self.sent += 1;
-        for (row, index) in rows.into_iter().zip(indexes) {
-            let code = row.error_type.map(|name| name.to_ascii_uppercase());
-            if row.status == "ok" {
-                self.result.ids[index] = row.id.or(row.client_id);
-            } else if code.as_deref() == Some("VECTOR_NOT_FOUND") && self.deletes {
-                self.result.missing.extend(row.id);
-            } else {
-                self.result.failures.push(ItemFailure { index, code, message: row.error });
+        self.bytes = 0;
+        let (indexes, items): (Vec<usize>, Vec<Vec<u8>>) = mem::take(&mut self.items).into_iter().unzip();
+        let mut done = 0;
+        while done < items.len() {
+            let rows = self.send_part(&items[done..], &indexes[done..])?;
+            self.sent += 1;
+            for row in rows {
+                self.account(indexes[done], row);
+                done += 1;
             }
         }
         Ok(())
+    }
+
+    /// Sends the first items, as many as the budget allows, and gives a row for each.
+    fn send_part(&mut self, items: &[Vec<u8>], indexes: &[usize]) -> Result<Vec<Row>> {
+        let work = |n: usize| if (self.route.is_text)(indexes[n]) { work_of_text(&items[n]) } else { 0 };
+        let works: Vec<usize> = (0..items.len()).map(work).collect();
+        let mut cuts = self.budget.cuts(&works).into_iter().peekable();
+        loop {
+            let cut = cuts.next().expect("there is a first cut, and the last one returns");
+            let request_id = format!("{}.{}", self.write.request_id, self.sent);
+            match (self.send)(&items[..cut.count].join(&b','), &indexes[..cut.count], request_id) {
+                Ok((rows, response)) => {
+                    self.budget.record(cut, response.deadline_share);
+                    return Ok(rows);
+                }
+                Err(error) if error.kind() == ErrorKind::Conflict && cuts.peek().is_some() => {}
+                Err(error) => return Err(error),
+            }
+        }
+    }
+
+    fn account(&mut self, index: usize, row: Row) {
+        let code = row.error_type.map(|name| name.to_ascii_uppercase());
+        if row.status == "ok" {
+            self.result.ids[index] = row.id.or(row.client_id);
+        } else if code.as_deref() == Some("VECTOR_NOT_FOUND") && self.route.deletes {
+            self.result.missing.extend(row.id);
+        } else {
+            self.result.failures.push(ItemFailure { index, code, message: row.error });
+        }
     }
 }

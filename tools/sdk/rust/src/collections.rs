@@ -99,6 +99,9 @@ pub struct TextAnalysis {
     pub accent_folding: Option<bool>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub stop_words: Option<Selection>,
+    /// The payload keys that are searched by words, with their weights.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub fields: BTreeMap<String, u32>,
 }
 
 /// A collection and its default vector. `None` takes the node's default.
@@ -153,6 +156,8 @@ pub struct Collection {
     #[serde(default)]
     pub named_vectors: BTreeMap<String, Value>,
     pub embedding_provider: String,
+    /// `automatic`, `model`, `word_hashes`, `client` or `none`. `None` if the server is older than 0.3.0.
+    pub vector_source: Option<String>,
     pub vector_count: u64,
     pub document_count: u64,
     pub size_bytes: u64,

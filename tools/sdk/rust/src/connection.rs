@@ -122,6 +122,7 @@ impl Connections {
         let request = self.0.configure_request(request).timeout_global(Some(timeout)).build();
         let (head, body) = self.0.run(request)?.into_parts();
         let body = body.into_with_config().limit(u64::MAX).read_to_vec()?;
-        Ok(Response { status: head.status.as_u16(), body, headers: head.headers, request_id: call.request_id.clone() })
+        let request_id = call.request_id.clone();
+        Ok(Response { status: head.status.as_u16(), body, headers: head.headers, request_id, deadline_share: 0.0 })
     }
 }

@@ -1,11 +1,13 @@
 //! A blocking client of Waggle's REST API. It fails over between nodes, retries without writing twice, and splits large
 //! writes into batches. Start with [`Client`].
 
+mod backlog;
 mod batches;
 mod client;
 mod collections;
 mod connection;
 mod cypher;
+mod documents;
 mod error;
 mod options;
 mod points;
@@ -13,11 +15,13 @@ mod query;
 mod request;
 mod retry;
 mod search;
+mod text_budget;
 mod upsert;
 mod usage;
 mod values;
 mod wire;
 
+pub use backlog::{Backlog, BacklogOptions, Reembedding};
 pub use batches::{BatchResult, ItemFailure, Point, Text};
 pub use client::{Client, Write};
 pub use collections::{
@@ -26,6 +30,10 @@ pub use collections::{
 };
 pub use connection::Tls;
 pub use cypher::{Counters, CypherOptions, CypherResult, Position};
+pub use documents::{
+    DocumentOptions, DocumentPage, DocumentPageOptions, DocumentPut, DocumentStatus, Documents, NewDocument,
+    StoredDocument, Syntax,
+};
 pub use error::{Error, ErrorKind, Result};
 pub use options::{Consistency, Options, WriteConcern};
 pub use points::{Changes, Page, PageOptions, Scroll, StoredPoint};

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use ureq::http::Method;
 
-use crate::batches::Row;
+use crate::batches::{Route, Row};
 use crate::values::finite;
 use crate::wire::{Call, collection_path, encode};
 use crate::{BatchResult, Client, Id, Result, Sparse, Vector, Write};
@@ -92,14 +92,16 @@ impl Write<'_> {
         let (client, path) = (self.client, collection_path(collection, "/points")?);
         let options = encode(chunking)?;
         let closing: &[u8] = if *chunking == Chunking::default() { b"]" } else { b"]," };
-        let given = RefCell::new(Vec::new());
+        let (given, are_texts) = (RefCell::new(Vec::new()), RefCell::new(Vec::new()));
         let items = points.into_iter().map(|point| {
             let point: &NewPoint = point.borrow();
             let id = json!(point.id);
             given.borrow_mut().push(id.as_str().map_or_else(|| id.to_string(), str::to_owned));
+            are_texts.borrow_mut().push(point.text.is_some() && point.vector.is_none());
             encode(point)
         });
-        self.send_batches(items, false, &|items, indexes, request_id| {
+        let is_text = |index: usize| RefCell::borrow(&are_texts)[index];
+        self.send_batches(items, Route { is_text: &is_text, ..Route::PLAIN }, &|items, indexes, request_id| {
             let body = [br#"{"points":["#.as_slice(), items, closing, &options[1..]].concat();
             let response =
                 client.send(Call { body, request_id: Some(request_id), ..Call::new(Method::POST, &path) })?;
@@ -110,7 +112,8 @@ impl Write<'_> {
             if reply.status != "acknowledged" || ids.len() != indexes.len() {
                 return Err(response.unexpected());
             }
-            Ok(ids.into_iter().map(|id| Row { status: "ok".to_owned(), id: Some(id), ..Row::default() }).collect())
+            let rows = ids.into_iter().map(|id| Row { status: "ok".to_owned(), id: Some(id), ..Row::default() });
+            Ok((rows.collect(), response))
         })
     }
 }

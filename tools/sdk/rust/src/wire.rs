@@ -12,6 +12,7 @@ const RESERVED_CHARACTERS: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.
 const RESERVED_NAMES: [&str; 5] = [".", "..", "aliases", "cleanup", "empty"];
 
 /// A call with a `request_id` may write. One that is not `idempotent` is repeated only if it had no effect.
+#[derive(Clone)]
 pub(crate) struct Call {
     pub method: Method,
     pub target: String,
@@ -53,6 +54,8 @@ pub struct Response {
     pub body: Vec<u8>,
     pub(crate) headers: HeaderMap,
     pub(crate) request_id: Option<String>,
+    /// The time of all attempts, without the waits between them, as a share of one attempt's deadline.
+    pub(crate) deadline_share: f64,
 }
 
 impl Response {

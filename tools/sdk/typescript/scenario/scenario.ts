@@ -25,9 +25,14 @@ const POSITIONAL: Record<string, string[]> = {
   search: ["collection", "vector"],
   searchText: ["collection", "query"],
   searchBatch: ["collection", "queries"],
+  putDocument: ["collection", "document"],
+  putDocuments: ["collection", "documents"],
+  getDocument: ["collection", "id"],
+  deleteDocument: ["collection", "id"],
+  reembed: ["collection", "provider"],
   request: ["method", "path"],
 };
-const VERBATIM = new Set(["body", "details", "filter", "metadata", "params", "payload", "rows"]);
+const VERBATIM = new Set(["body", "details", "fields", "filter", "metadata", "params", "payload", "rows"]);
 
 const camel = (name: string) => name.replace(/_([a-z])/g, (_, letter: string) => letter.toUpperCase());
 const snake = (name: string) => name.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
@@ -45,8 +50,12 @@ function renamed(value: unknown, rename: (name: string) => string, keepKeys = fa
   return Object.fromEntries(members);
 }
 
-function clientOptions({ timeout, ...options }: Members): ClientOptions {
-  return { ...(renamed(options, camel) as ClientOptions), ...(timeout ? { timeoutMs: Number(timeout) * 1000 } : {}) };
+function clientOptions({ timeout, max_retry_after: maxRetryAfter, ...options }: Members): ClientOptions {
+  return {
+    ...(renamed(options, camel) as ClientOptions),
+    ...(timeout ? { timeoutMs: Number(timeout) * 1000 } : {}),
+    ...(maxRetryAfter === undefined ? {} : { maxRetryAfterMs: Number(maxRetryAfter) * 1000 }),
+  };
 }
 
 /** Parsing loses the difference between 1 and 1.0, so this reads the line again, and makes each float a Float. */
@@ -67,12 +76,13 @@ async function run(client: Client, step: Step, line: string): Promise<unknown> {
   const op = camel(step.op);
   const args = renamed(step.args, camel) as Members;
   if (args.segments) args.path = (args.segments as string[]).map((segment) => `/${pathSegment(segment)}`).join("");
+  if (args.wait !== undefined) args.waitMs = Number(args.wait) * 1000;
   const names = POSITIONAL[op] ?? ["collection"];
   const rest = Object.fromEntries(Object.entries(args).filter(([name]) => !names.includes(name)));
-  if (op === "scroll") {
-    const points = [];
-    for await (const point of client.scroll(args.collection as string, rest)) points.push(point);
-    return points;
+  if (op === "scroll" || op === "listDocuments") {
+    const items = [];
+    for await (const item of client[op](args.collection as string, rest)) items.push(item);
+    return items;
   }
   if (op === "cypher") {
     const timeoutMs = args.timeout === undefined ? undefined : Number(args.timeout) * 1000;

@@ -1,5 +1,7 @@
 import { itemRows, writeBatches, writePoints, type Items } from "./batches.js";
 import { cypherCall, readCypherResult } from "./cypher.js";
+import type * as documents from "./document-models.js";
+import { Documents } from "./documents.js";
 import { BatchError } from "./errors.js";
 import { stringifyJson } from "./json.js";
 import type * as models from "./models.js";
@@ -174,6 +176,75 @@ export class Client {
     return results as models.SearchResult[];
   }
 
+  /** Returns when the text is durable, which can be before it is embedded. Waits while the backlog is full. */
+  async putDocument(
+    collection: string,
+    document: documents.NewDocument,
+    options: models.WriteOptions = {},
+  ): Promise<documents.DocumentPut> {
+    return this.#documents(collection).put(document, options);
+  }
+
+  /** Like `putDocument`, for any number. Throws BatchError at the end if some were rejected. */
+  async putDocuments(
+    collection: string,
+    items: Items<documents.NewDocument>,
+    options: models.BatchOptions = {},
+  ): Promise<models.BatchResult> {
+    return this.#documents(collection).putAll(items, options);
+  }
+
+  /** Throws NotFoundError if there is none. */
+  async getDocument(
+    collection: string,
+    id: string,
+    options: documents.DocumentOptions = {},
+  ): Promise<documents.StoredDocument> {
+    return this.#documents(collection).get(id, options);
+  }
+
+  /** Reads one page of documents, without their texts. */
+  async pageDocuments(
+    collection: string,
+    options: documents.DocumentSelection & { cursor?: string | null; limit?: number } = {},
+  ): Promise<documents.DocumentPage> {
+    return this.#documents(collection).page(options);
+  }
+
+  /** Yields all matching documents without their texts, and reads a page at a time. */
+  async *listDocuments(
+    collection: string,
+    options: documents.DocumentSelection & { pageSize?: number } = {},
+  ): AsyncGenerator<documents.StoredDocument, void> {
+    const selection = { ...options, limit: options.pageSize };
+    let cursor: string | null = "";
+    while (cursor !== null) {
+      const page: documents.DocumentPage = await this.pageDocuments(collection, { ...selection, cursor });
+      yield* page.documents;
+      cursor = page.nextCursor;
+    }
+  }
+
+  /** Deletes a document, with a pending version. Throws NotFoundError if there is none. */
+  async deleteDocument(collection: string, id: string, options: models.WriteOptions = {}): Promise<void> {
+    return this.#documents(collection).delete(id, options);
+  }
+
+  /** What waits for the model. */
+  async backlog(collection: string, options: documents.BacklogOptions = {}): Promise<documents.Backlog> {
+    return this.#documents(collection).backlog(options);
+  }
+
+  /** Returns when no document is pending; see `failed`. Throws UnavailableError if the embedding stays stalled. */
+  async waitUntilEmbedded(collection: string): Promise<documents.Backlog> {
+    return this.#documents(collection).waitForBacklog(0);
+  }
+
+  /** Embeds a collection again with another provider, while searches go on. Another call continues it. */
+  async reembed(collection: string, provider: string): Promise<documents.Reembedding> {
+    return this.#documents(collection).reembed(provider);
+  }
+
   /** Runs one statement on the tenant's graph, as one transaction. An error in the statement has a `position`. */
   async cypher(
     query: string,
@@ -213,6 +284,10 @@ export class Client {
       idempotent: reads || idempotent,
       headers,
     });
+  }
+
+  #documents(collection: string): Documents {
+    return new Documents(this.#send, this.#options, collection);
   }
 
   async #describe(target: string): Promise<unknown> {

@@ -1,5 +1,6 @@
 export { Client } from "./client.js";
 export { Float } from "./cypher.js";
+export type * from "./document-models.js";
 export * from "./errors.js";
 export { parseJson, stringifyJson } from "./json.js";
 export type * from "./models.js";

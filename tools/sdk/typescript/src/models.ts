@@ -232,6 +232,8 @@ export interface TextAnalysis {
   tokenizer?: "standard" | "code" | "basic";
   accentFolding?: boolean;
   stopWords?: boolean | readonly string[];
+  /** The payload keys that are searched by words, with their weights. */
+  fields?: Record<string, number>;
 }
 
 export interface CollectionConfig extends VectorConfig, WriteOptions {
@@ -254,6 +256,8 @@ export interface Collection {
   metric: string;
   namedVectors?: Record<string, { type: "dense" | "sparse" | "multi"; dimension?: number; metric?: string }>;
   embeddingProvider: string;
+  /** Absent if the server is older than 0.3.0. */
+  vectorSource?: "automatic" | "model" | "word_hashes" | "client" | "none";
   vectorCount: number;
   documentCount: number;
   sizeBytes: number;

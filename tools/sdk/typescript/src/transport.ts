@@ -1,4 +1,5 @@
 // Sends a call to the listed endpoints until it succeeds or must not be repeated.
+import { performance } from "node:perf_hooks";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import * as errors from "./errors.js";
@@ -9,6 +10,7 @@ import type { ClientOptions } from "./models.js";
 const PERMANENT_CODES = new Set<string | null>(["AUTH_RATE_LIMIT", "BACKUP_DISABLED", "HUB_DISABLED"]);
 const BACKOFF_FIRST_MS = 100;
 const BACKOFF_MAX_MS = 2000;
+const NODE_DEADLINE_MS = 30_000;
 const TIMER_MAX_MS = 2 ** 31 - 1;
 const ERRORS_BY_STATUS: Record<number, typeof errors.WaggleError> = {
   401: errors.AuthenticationError,
@@ -22,6 +24,8 @@ const ERRORS_BY_STATUS: Record<number, typeof errors.WaggleError> = {
   503: errors.UnavailableError,
   504: errors.UnavailableError,
 };
+
+export const DEFAULTS = { timeoutMs: 35_000, retries: 10, maxRetryAfterMs: 60_000 };
 
 export interface Call {
   method: string;
@@ -37,6 +41,9 @@ export interface Call {
 }
 
 export class RawResponse {
+  /** The time of all attempts, without the waits between them, as a share of one attempt's deadline. */
+  deadlineShare = 0;
+
   constructor(
     readonly status: number,
     /** Names are in lower case. */
@@ -174,19 +181,23 @@ async function attempt(url: string, init: RequestInit, timeoutMs: number, signal
 
 /** All attempts have the same body and request id, so the node applies a write once. */
 export async function send(call: Call, options: ClientOptions, endpoints: Endpoints): Promise<RawResponse> {
-  const { timeoutMs = 35_000, retries = 10, maxRetryAfterMs = 60_000, signal } = options;
+  const { timeoutMs = DEFAULTS.timeoutMs, retries = DEFAULTS.retries, signal } = options;
+  const { maxRetryAfterMs = DEFAULTS.maxRetryAfterMs } = options;
   const headers = headersOf(call, options, timeoutMs);
   // A redirect would take the request to a host that the user did not list.
   const init: RequestInit = { method: call.method, body: call.body, headers, redirect: "manual" };
   let endpoint = endpoints.current;
   let outcomeUnknown = false;
+  let spentMs = 0;
   for (let retried = 0; ; retried++) {
     signal?.throwIfAborted();
     const url = endpoints.urls[endpoint] as string;
     let error: errors.WaggleError;
     let mayHaveRun: boolean;
+    const began = performance.now();
     try {
       const response = await attempt(url + call.target, init, timeoutMs, signal);
+      response.deadlineShare = (spentMs + performance.now() - began) / Math.min(timeoutMs, NODE_DEADLINE_MS);
       if (response.status < 300) return response;
       error = errorOf(response);
       mayHaveRun = response.status >= 500 && response.status !== 501;
@@ -196,6 +207,7 @@ export async function send(call: Call, options: ClientOptions, endpoints: Endpoi
       error = new errors.TransportError(`No response from ${url}: ${String(reason)}`, { cause });
       mayHaveRun = !neverConnected(cause);
     }
+    spentMs += performance.now() - began;
     // A later refusal says nothing about an earlier attempt.
     outcomeUnknown ||= mayHaveRun && call.requestId !== undefined;
     error.outcomeUnknown = outcomeUnknown;

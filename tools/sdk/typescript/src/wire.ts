@@ -7,7 +7,7 @@ import type { Hit, Id, PointData, StoredPoint, StoredSparse } from "./models.js"
 // No collection has these names, and some are routes: DELETE /collections/cleanup deletes every empty collection.
 const RESERVED_NAMES = new Set(["", ".", "..", "aliases", "cleanup", "empty"]);
 // The user chooses the keys inside these members.
-const VERBATIM_MEMBERS = new Set(["filter", "metadata", "payload"]);
+const VERBATIM_MEMBERS = new Set(["fields", "filter", "metadata", "payload"]);
 
 export function checkedId(id: Id): Id {
   if (typeof id === "number" && !Number.isSafeInteger(id)) {
@@ -60,7 +60,7 @@ function renamed(value: unknown, rename: (name: string) => string): unknown {
   return Object.fromEntries(members);
 }
 
-/** JSON with the node's snake_case members. Payloads, filters and the names of vectors stay as they are. */
+/** JSON with the node's snake_case members. Payloads, filters and the names of vectors and fields stay as they are. */
 export function encode(value: unknown): string {
   return stringifyJson(renamed(value, (name) => name.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`)));
 }

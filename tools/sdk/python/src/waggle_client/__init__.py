@@ -1,6 +1,15 @@
 """Client for Waggle's REST API."""
 
 from .client import AsyncClient, Client, Options
+from .document_models import (
+    Backlog,
+    DocumentPage,
+    DocumentPut,
+    DocumentStatus,
+    NewDocument,
+    Reembedding,
+    StoredDocument,
+)
 from .errors import (
     AuthenticationError,
     BatchError,
@@ -68,6 +77,7 @@ from .wire import Response, path_segment
 __all__ = [
     "AsyncClient",
     "AuthenticationError",
+    "Backlog",
     "BatchError",
     "BatchResult",
     "Changes",
@@ -80,6 +90,9 @@ __all__ = [
     "CypherResult",
     "Datatype",
     "Dense",
+    "DocumentPage",
+    "DocumentPut",
+    "DocumentStatus",
     "Filter",
     "GraphQuota",
     "Hit",
@@ -91,6 +104,7 @@ __all__ = [
     "Limit",
     "Metric",
     "NamedVectorConfig",
+    "NewDocument",
     "NotFoundError",
     "Options",
     "Page",
@@ -105,14 +119,16 @@ __all__ = [
     "Quota",
     "QuotaExceededError",
     "RateLimitError",
-    "Response",
+    "Reembedding",
     "Rerank",
+    "Response",
     "SearchOptions",
     "SearchParams",
     "SearchResult",
     "ServerError",
     "Sharding",
     "Sparse",
+    "StoredDocument",
     "StoredPoint",
     "StoredVector",
     "TableColumns",

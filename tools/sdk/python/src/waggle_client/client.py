@@ -11,8 +11,9 @@ from typing import Any, Concatenate, ParamSpec, Self, TypedDict, TypeVar, Unpack
 
 import httpx
 
-from . import operations
+from . import documents, operations
 from .cypher import cypher
+from .document_models import DocumentStatus, StoredDocument
 from .errors import WaggleError
 from .models import Filter, StoredPoint
 from .operations import Plan
@@ -80,18 +81,17 @@ def _describe(method: Callable[..., object], operation: Callable[..., object]) -
 
 def _blocking(operation: Callable[P, Plan[T]]) -> Callable[Concatenate["Client", P], T]:
     def method(client: "Client", /, *args: P.args, **kwargs: P.kwargs) -> T:
-        plan = operation(*args, **kwargs)
-        try:
-            call = next(plan)
-            while True:
-                try:
-                    response = client._send(call)
-                except WaggleError as error:
-                    call = plan.throw(error)
-                else:
-                    call = plan.send(response)
-        except StopIteration as end:
-            return cast(T, end.value)
+        return client._run(operation(*args, **kwargs))
+
+    _describe(method, operation)
+    return method
+
+
+def _blocking_with_settings(
+    operation: Callable[Concatenate[Settings, P], Plan[T]],
+) -> Callable[Concatenate["Client", P], T]:
+    def method(client: "Client", /, *args: P.args, **kwargs: P.kwargs) -> T:
+        return client._run(operation(client._settings, *args, **kwargs))
 
     _describe(method, operation)
     return method
@@ -99,18 +99,17 @@ def _blocking(operation: Callable[P, Plan[T]]) -> Callable[Concatenate["Client",
 
 def _awaitable(operation: Callable[P, Plan[T]]) -> Callable[Concatenate["AsyncClient", P], Coroutine[Any, Any, T]]:
     async def method(client: "AsyncClient", /, *args: P.args, **kwargs: P.kwargs) -> T:
-        plan = operation(*args, **kwargs)
-        try:
-            call = next(plan)
-            while True:
-                try:
-                    response = await client._send(call)
-                except WaggleError as error:
-                    call = plan.throw(error)
-                else:
-                    call = plan.send(response)
-        except StopIteration as end:
-            return cast(T, end.value)
+        return await client._run(operation(*args, **kwargs))
+
+    _describe(method, operation)
+    return method
+
+
+def _awaitable_with_settings(
+    operation: Callable[Concatenate[Settings, P], Plan[T]],
+) -> Callable[Concatenate["AsyncClient", P], Coroutine[Any, Any, T]]:
+    async def method(client: "AsyncClient", /, *args: P.args, **kwargs: P.kwargs) -> T:
+        return await client._run(operation(client._settings, *args, **kwargs))
 
     _describe(method, operation)
     return method
@@ -144,6 +143,14 @@ class Client(_Base):
     search_text = _blocking(operations.search_text)
     search_hybrid = _blocking(operations.search_hybrid)
     search_batch = _blocking(operations.search_batch)
+    put_document = _blocking_with_settings(documents.put_document)
+    put_documents = _blocking_with_settings(documents.put_documents)
+    get_document = _blocking(documents.get_document)
+    page_documents = _blocking(documents.page_documents)
+    delete_document = _blocking(documents.delete_document)
+    backlog = _blocking(documents.backlog)
+    wait_until_embedded = _blocking_with_settings(documents.wait_until_embedded)
+    reembed = _blocking_with_settings(documents.reembed)
     cypher = _blocking(cypher)
     usage = _blocking(operations.usage)
     quota = _blocking(operations.quota)
@@ -159,6 +166,16 @@ class Client(_Base):
             yield from page.points
             cursor = page.next_cursor
 
+    def list_documents(
+        self, collection: str, *, page_size: int = 100, source: str | None = None, status: DocumentStatus | None = None
+    ) -> Iterator[StoredDocument]:
+        """Yields all matching documents without their texts, and reads a page at a time."""
+        cursor: str | None = ""
+        while cursor is not None:
+            page = self.page_documents(collection, cursor=cursor, limit=page_size, source=source, status=status)
+            yield from page.documents
+            cursor = page.next_cursor
+
     def close(self) -> None:
         self._pool.close()
 
@@ -168,6 +185,19 @@ class Client(_Base):
     def __exit__(self, *_: object) -> None:
         self.close()
 
+    def _run(self, plan: Plan[T]) -> T:
+        try:
+            call = next(plan)
+            while True:
+                try:
+                    response = self._send(call)
+                except WaggleError as error:
+                    call = plan.throw(error)
+                else:
+                    call = plan.send(response)
+        except StopIteration as end:
+            return cast(T, end.value)
+
     def _send(self, call: Call) -> Response:
         attempts = Attempts(call, self._settings, self._endpoints)
         while True:
@@ -176,7 +206,7 @@ class Client(_Base):
             except httpx.RequestError as cause:
                 wait = attempts.after_no_response(cause, connected=not isinstance(cause, _NOT_CONNECTED))
             else:
-                response = Response(answer.status_code, dict(answer.headers), answer.content)
+                response = Response(answer.status_code, dict(answer.headers), answer.content, attempts.deadline_share)
                 if response.status < 300:
                     return response
                 wait = attempts.after_response(response)
@@ -211,6 +241,14 @@ class AsyncClient(_Base):
     search_text = _awaitable(operations.search_text)
     search_hybrid = _awaitable(operations.search_hybrid)
     search_batch = _awaitable(operations.search_batch)
+    put_document = _awaitable_with_settings(documents.put_document)
+    put_documents = _awaitable_with_settings(documents.put_documents)
+    get_document = _awaitable(documents.get_document)
+    page_documents = _awaitable(documents.page_documents)
+    delete_document = _awaitable(documents.delete_document)
+    backlog = _awaitable(documents.backlog)
+    wait_until_embedded = _awaitable_with_settings(documents.wait_until_embedded)
+    reembed = _awaitable_with_settings(documents.reembed)
     cypher = _awaitable(cypher)
     usage = _awaitable(operations.usage)
     quota = _awaitable(operations.quota)
@@ -229,6 +267,17 @@ class AsyncClient(_Base):
                 yield point
             cursor = page.next_cursor
 
+    async def list_documents(
+        self, collection: str, *, page_size: int = 100, source: str | None = None, status: DocumentStatus | None = None
+    ) -> AsyncIterator[StoredDocument]:
+        """Yields all matching documents without their texts, and reads a page at a time."""
+        cursor: str | None = ""
+        while cursor is not None:
+            page = await self.page_documents(collection, cursor=cursor, limit=page_size, source=source, status=status)
+            for document in page.documents:
+                yield document
+            cursor = page.next_cursor
+
     async def aclose(self) -> None:
         await self._pool.aclose()
 
@@ -238,6 +287,19 @@ class AsyncClient(_Base):
     async def __aexit__(self, *_: object) -> None:
         await self.aclose()
 
+    async def _run(self, plan: Plan[T]) -> T:
+        try:
+            call = next(plan)
+            while True:
+                try:
+                    response = await self._send(call)
+                except WaggleError as error:
+                    call = plan.throw(error)
+                else:
+                    call = plan.send(response)
+        except StopIteration as end:
+            return cast(T, end.value)
+
     async def _send(self, call: Call) -> Response:
         attempts = Attempts(call, self._settings, self._endpoints)
         while True:
@@ -246,7 +308,7 @@ class AsyncClient(_Base):
             except httpx.RequestError as cause:
                 wait = attempts.after_no_response(cause, connected=not isinstance(cause, _NOT_CONNECTED))
             else:
-                response = Response(answer.status_code, dict(answer.headers), answer.content)
+                response = Response(answer.status_code, dict(answer.headers), answer.content, attempts.deadline_share)
                 if response.status < 300:
                     return response
                 wait = attempts.after_response(response)

@@ -241,6 +241,8 @@ class TextAnalysis(TypedDict, total=False):
     tokenizer: Literal["standard", "code", "basic"]
     accent_folding: bool
     stop_words: bool | Sequence[str]
+    #: The payload keys that are searched by words, with their weights.
+    fields: Mapping[str, int]
 
 
 class CollectionConfig(VectorConfig, total=False):
@@ -264,6 +266,8 @@ class Collection(TypedDict):
     metric: str
     named_vectors: NotRequired[dict[str, dict[str, Any]]]
     embedding_provider: str
+    #: Absent if the server is older than 0.3.0.
+    vector_source: NotRequired[Literal["automatic", "model", "word_hashes", "client", "none"]]
     vector_count: int
     document_count: int
     size_bytes: int

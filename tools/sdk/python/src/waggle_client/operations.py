@@ -1,12 +1,13 @@
 """Each operation once, for both clients: a generator that yields calls and is sent their responses."""
 
 from collections.abc import Callable, Generator, Iterable, Iterator, Mapping, Sequence
+from itertools import islice
 from typing import Any, TypeAlias, TypeVar, Unpack, cast
 from urllib.parse import quote, urlencode
 
 from numpy.typing import NDArray
 
-from .errors import ProtocolError, WaggleError, batch_error
+from .errors import ConflictError, ProtocolError, WaggleError, batch_error
 from .models import (
     BatchResult,
     Changes,
@@ -30,10 +31,14 @@ from .models import (
     Usage,
     Vector,
 )
+from .text_budget import TextBudget, work_of_text
 from .wire import Call, Response, collection_path, encode, read_hit, read_point, request_id_or_new, without_none
 
 T = TypeVar("T")
 Plan: TypeAlias = Generator[Call, Response, T]
+#: Encoded items by their index.
+Batch: TypeAlias = dict[int, bytes]
+_Send: TypeAlias = Callable[[Batch, str], Plan[Response]]
 
 BATCH_SIZE = 500
 _BATCH_BYTES_MAX = 8 << 20
@@ -44,7 +49,7 @@ def _write(method: str, target: str, body: object, request_id: str | None) -> Ca
     return Call(method, target, None if body is None else encode(body), request_id_or_new(request_id))
 
 
-def _target(path: str, params: Mapping[str, object]) -> str:
+def with_params(path: str, params: Mapping[str, object]) -> str:
     texts = {name: v if isinstance(v, str) else encode(v) for name, v in without_none(params).items()}
     return f"{path}{'&' if '?' in path else '?'}{urlencode(texts, quote_via=quote)}" if texts else path
 
@@ -75,9 +80,9 @@ def delete_collection(name: str, *, request_id: str | None = None) -> Plan[None]
     yield _write("DELETE", collection_path(name), None, request_id)
 
 
-def _batches(items: Iterable[object], size: int, result: BatchResult) -> Iterator[dict[int, bytes]]:
-    """Yields encoded items by their index. One that JSON cannot hold fails alone, as it would on the node."""
-    batch: dict[int, bytes] = {}
+def _batches(items: Iterable[object], size: int, bytes_max: int, result: BatchResult) -> Iterator[Batch]:
+    """An item that JSON cannot hold fails alone, as it would on the node."""
+    batch: Batch = {}
     length = 0
     for index, item in enumerate(items):
         result.ids.append(None)
@@ -88,7 +93,7 @@ def _batches(items: Iterable[object], size: int, result: BatchResult) -> Iterato
         except (ValueError, TypeError) as cause:
             result.failures.append(ItemFailure(index, "VALIDATION_ERROR", str(cause)))
             continue
-        if batch and length + len(encoded) > _BATCH_BYTES_MAX:
+        if batch and length + len(encoded) > bytes_max:
             yield batch
             batch, length = {}, 0
         batch[index] = encoded
@@ -100,9 +105,9 @@ def _batches(items: Iterable[object], size: int, result: BatchResult) -> Iterato
         yield batch
 
 
-def _rows(response: Response, count: int) -> list[dict[str, Any]]:
+def item_rows(response: Response, count: int, member: str = "results") -> list[dict[str, Any]]:
     body = response.json()
-    rows = body.get("results") if isinstance(body, dict) else None
+    rows = body.get(member) if isinstance(body, dict) else None
     if not isinstance(rows, list) or len(rows) != count:
         raise ProtocolError(f"The response does not report on each of the {count} items", status=response.status)
     return rows
@@ -119,38 +124,71 @@ def write_batches(
 ) -> Plan[BatchResult]:
     """Fills `result`, or a new one. An item that is a ValueError is not sent, and fails with that message."""
 
-    def send(batch: dict[int, bytes], batch_id: str) -> Plan[list[dict[str, Any]]]:
+    def send(batch: Batch, batch_id: str) -> Plan[Response]:
         body = b'{"collection":%b,"%b":[%b]}' % (encode(collection), member.encode(), b",".join(batch.values()))
-        return _rows((yield Call("POST", path, body, batch_id)), len(batch))
+        return (yield Call("POST", path, body, batch_id))
 
-    return _send_batches(send, member, items, batch_size, request_id, result)
+    def read(batch: Batch, response: Response) -> list[dict[str, Any]]:
+        return item_rows(response, len(batch))
+
+    return send_batches(send, read, member, items, batch_size, request_id, result, is_text=lambda _: member == "texts")
 
 
-def _send_batches(
-    send: Callable[[dict[int, bytes], str], Plan[list[dict[str, Any]]]],
+def _send_part(
+    send: _Send, rest: Batch, is_text: Callable[[int], bool], budget: TextBudget, request_id: str
+) -> Plan[tuple[Batch, Response]]:
+    """Sends the first items, as many as the budget allows."""
+    works = [work_of_text(encoded) if is_text(index) else 0 for index, encoded in rest.items()]
+    conflicts: list[ConflictError] = []
+    for count, level in budget.cuts(works).items():
+        part = dict(islice(rest.items(), count))
+        try:
+            response = yield from send(part, request_id)
+        except ConflictError as conflict:
+            conflicts.append(conflict)
+        else:
+            budget.record(level, sum(works[:count]), response.deadline_share)
+            return part, response
+    raise conflicts[0]
+
+
+def _account(part: Batch, rows: list[dict[str, Any]], deletes: bool, result: BatchResult) -> None:
+    for index, row in zip(part, rows, strict=True):
+        code = row.get("error_type", "").upper() or None
+        if row["status"] == "ok":
+            result.ids[index] = row.get("id", row.get("client_id"))
+        elif code == "VECTOR_NOT_FOUND" and deletes:
+            result.missing.append(row["id"])
+        else:
+            result.failures.append(ItemFailure(index, code, row["error"]))
+
+
+def send_batches(
+    send: _Send,
+    read: Callable[[Batch, Response], list[dict[str, Any]]],
     member: str,
     items: Iterable[object],
     batch_size: int,
     request_id: str | None,
     result: BatchResult | None = None,
+    *,
+    is_text: Callable[[int], bool] = lambda _: False,
+    bytes_max: int = _BATCH_BYTES_MAX,
 ) -> Plan[BatchResult]:
+    """`read` gives a row for each item. `is_text` says of an index whether the request embeds that item."""
     if batch_size < 1:
         raise ValueError("batch_size must be at least 1")
     if isinstance(items, str | bytes) or hasattr(items, "columns"):
         raise ValueError(f"{member} must be an iterable of dicts; for a DataFrame, use upsert_table")
     request_id = request_id_or_new(request_id)
     result = result or BatchResult()
+    budget, sent = TextBudget(), 0
     try:
-        for number, batch in enumerate(_batches(items, batch_size, result)):
-            rows = yield from send(batch, f"{request_id}.{number}")
-            for index, row in zip(batch, rows, strict=True):
-                code = row.get("error_type", "").upper() or None
-                if row["status"] == "ok":
-                    result.ids[index] = row.get("id", row.get("client_id"))
-                elif code == "VECTOR_NOT_FOUND" and member == "ids":
-                    result.missing.append(row["id"])
-                else:
-                    result.failures.append(ItemFailure(index, code, row["error"]))
+        for rest in _batches(items, batch_size, bytes_max, result):
+            while rest:
+                part, response = yield from _send_part(send, rest, is_text, budget, f"{request_id}.{sent}")
+                _account(part, read(part, response), member == "ids", result)
+                rest, sent = dict(islice(rest.items(), len(part), None)), sent + 1
         if result.failures:
             result.failures.sort(key=lambda failure: failure.index)
             raise batch_error(result.failures, len(result.ids))
@@ -175,13 +213,19 @@ def upsert_points(
     path = f"{collection_path(collection)}/points"
     opening = encode({**without_none(chunking), "points": []}).removesuffix(b"]}")
     given: list[str] = []
+    texts: set[int] = set()
 
     def noted(point: Any) -> Any:
-        given.append(str(point.get("id") if isinstance(point, Mapping) else getattr(point, "id", None)))
+        members = point if isinstance(point, Mapping) else getattr(point, "__dict__", {})
+        if members.get("text") is not None and members.get("vector") is None:
+            texts.add(len(given))
+        given.append(str(members.get("id")))
         return point
 
-    def send(batch: dict[int, bytes], batch_id: str) -> Plan[list[dict[str, Any]]]:
-        response = yield Call("POST", path, opening + b",".join(batch.values()) + b"]}", batch_id)
+    def send(batch: Batch, batch_id: str) -> Plan[Response]:
+        return (yield Call("POST", path, opening + b",".join(batch.values()) + b"]}", batch_id))
+
+    def read(batch: Batch, response: Response) -> list[dict[str, Any]]:
         body = response.json()
         acknowledged = isinstance(body, dict) and body.get("status") == "acknowledged"
         # The node does not repeat the ids of vectors that all have one.
@@ -190,7 +234,7 @@ def upsert_points(
             raise ProtocolError(f"The response does not acknowledge the {len(batch)} points", status=response.status)
         return [{"status": "ok", "id": id} for id in ids]
 
-    return _send_batches(send, "points", map(noted, points), batch_size, request_id)
+    return send_batches(send, read, "points", map(noted, points), batch_size, request_id, is_text=texts.__contains__)
 
 
 def query(collection: str, **options: Unpack[QueryOptions]) -> Plan[SearchResult]:
@@ -268,7 +312,7 @@ def page(
     """Reads one page of points, in the byte order of their ids."""
     # An empty cursor lets the node end a large first page early instead of refusing it.
     params = {"cursor": cursor or "", "limit": limit, "filter": filter, "include_vectors": include_vectors}
-    response = yield Call("GET", _target(f"{collection_path(collection)}/vectors", params))
+    response = yield Call("GET", with_params(f"{collection_path(collection)}/vectors", params))
     body, staleness_ms = response.json(), response.staleness_ms
     return Page([read_point(row, staleness_ms) for row in body["vectors"]], body.get("next_cursor"), staleness_ms)
 
@@ -306,7 +350,7 @@ def search_batch(collection: str, queries: Sequence[Query]) -> Plan[list[SearchR
     for start in range(0, len(queries), _BATCH_QUERIES_MAX):
         batch = [_query(query) for query in queries[start : start + _BATCH_QUERIES_MAX]]
         response = yield Call("POST", "/batch_search", encode({"collection": collection, "queries": batch}))
-        for row in _rows(response, len(batch)):
+        for row in item_rows(response, len(batch)):
             if row["status"] == "ok":
                 results.append(SearchResult([read_hit(hit) for hit in row["results"]], response.staleness_ms))
             else:
@@ -350,5 +394,5 @@ def request(
     reads = method.upper() in ("GET", "HEAD")
     content = body if body is None or isinstance(body, bytes) else encode(body)
     request_id = None if reads else request_id_or_new(request_id)
-    target = _target(path, params or {})
+    target = with_params(path, params or {})
     return (yield Call(method.upper(), target, content, request_id, reads or idempotent, headers or {}))

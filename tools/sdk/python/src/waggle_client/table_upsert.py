@@ -66,7 +66,7 @@ def _refuse_foreign_vectors(collection: str, notify: Callable[[str], None]) -> P
                 return
         raise TableError(
             f"The table has no vectors, and those in collection {collection!r} were not made from its texts. "
-            "Pass vector_column, or vector_column=False to store hashes of the words among them"
+            "Pass vector_column, or vector_column=False to store the texts for keyword search"
         )
 
 

@@ -11,6 +11,7 @@ from urllib.parse import quote
 import numpy as np
 from numpy.typing import NDArray
 
+from .document_models import NewDocument
 from .errors import ProtocolError
 from .models import Hit, Point, Sparse, StoredPoint, StoredVector, Text
 
@@ -39,6 +40,8 @@ class Response:
     status: int
     headers: Mapping[str, str]
     content: bytes
+    #: The time of all attempts, without the waits between them, as a share of one attempt's deadline.
+    deadline_share: float = field(default=0.0, compare=False, repr=False)
 
     def json(self) -> Any:
         try:
@@ -80,7 +83,7 @@ def without_none(members: Mapping[str, Any]) -> dict[str, Any]:
 def _plain(value: object) -> Any:
     if isinstance(value, np.ndarray | np.generic):
         return value.tolist()
-    if isinstance(value, Point | Text | Sparse):
+    if isinstance(value, Point | Text | Sparse | NewDocument):
         return without_none(vars(value))
     if isinstance(value, Mapping):
         return dict(value)

@@ -1,0 +1,54 @@
+package main
+
+import (
+	"context"
+	"time"
+
+	"waggle.example/waggle"
+)
+
+type documentArguments struct {
+	Collection, ID, Cursor, Source, Status, Provider string
+
+	Document    waggle.NewDocument
+	Documents   []waggle.NewDocument
+	Limit       int
+	Wait        float64
+	PageSize    int    `json:"page_size"`
+	WithText    *bool  `json:"with_text"`
+	UntilChunks uint64 `json:"until_chunks"`
+}
+
+func runOnDocuments(ctx context.Context, client *waggle.Client, s step, write []waggle.WriteOption) (any, error) {
+	args := parse[documentArguments](s.Args)
+	wait := time.Duration(args.Wait * float64(time.Second))
+	paging := waggle.DocumentPageOptions{Cursor: args.Cursor, Limit: args.Limit, Source: args.Source, Status: args.Status}
+	switch s.Op {
+	case "put_document":
+		return client.PutDocument(ctx, args.Collection, args.Document, write...)
+	case "put_documents":
+		return batchResult(client.PutDocuments(ctx, args.Collection, args.Documents, write...))
+	case "get_document":
+		options := waggle.DocumentOptions{WithoutText: args.WithText != nil && !*args.WithText, Wait: wait}
+		return client.GetDocument(ctx, args.Collection, args.ID, options)
+	case "page_documents":
+		return client.PageDocuments(ctx, args.Collection, paging)
+	case "list_documents":
+		documents, failure := []waggle.StoredDocument{}, error(nil)
+		paging.Limit = args.PageSize
+		client.ListDocuments(ctx, args.Collection, paging)(func(document waggle.StoredDocument, err error) bool {
+			documents, failure = append(documents, document), err
+			return true
+		})
+		return documents, failure
+	case "delete_document":
+		return nil, client.DeleteDocument(ctx, args.Collection, args.ID, write...)
+	case "backlog":
+		return client.Backlog(ctx, args.Collection, waggle.BacklogOptions{Wait: wait, UntilChunks: args.UntilChunks})
+	case "wait_until_embedded":
+		return client.WaitUntilEmbedded(ctx, args.Collection)
+	case "reembed":
+		return client.Reembed(ctx, args.Collection, args.Provider)
+	}
+	panic("unknown op " + s.Op)
+}

@@ -1,0 +1,76 @@
+"""What the methods for documents take and return."""
+
+from dataclasses import dataclass
+from typing import Any, Literal, TypeAlias
+
+from .models import Payload
+
+DocumentStatus: TypeAlias = Literal["ready", "pending", "failed"]
+
+
+@dataclass
+class NewDocument:
+    """A text of up to 16 MiB, which the node cuts into chunks and embeds in the background."""
+
+    id: str
+    text: str
+    metadata: Payload | None = None
+    source: str | None = None
+    #: The SHA-256 of the text by default.
+    hash: str | None = None
+    syntax: Literal["markdown", "plain"] | None = None
+
+
+@dataclass
+class DocumentPut:
+    id: str
+    status: Literal["ready", "pending"]
+    changed: bool
+    chunks: int
+    chunks_to_embed: int
+
+
+@dataclass
+class StoredDocument:
+    """The version that was put last. A list has no `chunks_to_embed`, `metadata` and `text`."""
+
+    id: str
+    status: DocumentStatus
+    #: Whether searches see this version or an earlier one.
+    searchable: bool
+    hash: str
+    chunks: int
+    source: str | None = None
+    error: str | None = None
+    chunks_to_embed: int | None = None
+    metadata: dict[str, Any] | None = None
+    text: str | None = None
+
+
+@dataclass
+class DocumentPage:
+    """Only the last page has no `next_cursor`; any page can be shorter than the limit."""
+
+    documents: list[StoredDocument]
+    next_cursor: str | None = None
+
+
+@dataclass
+class Backlog:
+    """The documents and chunks that wait for the model, and the documents that have failed."""
+
+    documents: int
+    chunks: int
+    failed: int
+    #: Puts are refused while so many chunks wait.
+    chunks_max: int
+    #: Why it does not shrink.
+    stalled: str | None = None
+
+
+@dataclass
+class Reembedding:
+    """`total` counts the documents, texts and other points of the collection."""
+
+    collection: str
+    total: int

@@ -1,0 +1,162 @@
+// Documents, which the node embeds in the background, and changing the model of a collection.
+import { itemRows, sendBatches, type Items } from "./batches.js";
+import type * as models from "./document-models.js";
+import { ProtocolError, RateLimitError, UnavailableError, WaggleError } from "./errors.js";
+import type { BatchOptions, BatchResult, ClientOptions, WriteOptions } from "./models.js";
+import { DEFAULTS, type Call, type RawResponse } from "./transport.js";
+import { camelCased, collectionPath, encode, pathSegment, requestIdOrNew, withParams } from "./wire.js";
+
+const BATCH_BYTES_MAX = 1 << 20;
+const POLL_MS = 10_000;
+
+interface ReembeddingStep extends models.Reembedding {
+  state: string;
+  chunksToEmbed: number;
+  cursor?: string;
+  stalled?: string;
+}
+
+/** The body in camel case. It is Waggle's if it has the member `needed`. */
+function read<T>(response: RawResponse, needed: keyof T & string): T {
+  const body = camelCased(response.json());
+  if (typeof body === "object" && body !== null && needed in body) return body as T;
+  const error = new ProtocolError(`The response is not what Waggle sends: ${response.text().slice(0, 100)}`);
+  throw Object.assign(error, { status: response.status });
+}
+
+function wholeMs(waitMs: number): number {
+  if (!(waitMs >= 0 && Number.isFinite(waitMs))) throw new TypeError("waitMs must be finite, and not negative");
+  return Math.ceil(waitMs);
+}
+
+/** The requests on the documents of one collection. `Client` describes them. */
+export class Documents {
+  readonly #path: string;
+
+  constructor(
+    private readonly send: (call: Call) => Promise<RawResponse>,
+    private readonly options: ClientOptions,
+    private readonly collection: string,
+  ) {
+    this.#path = collectionPath(collection);
+  }
+
+  async put(document: models.NewDocument, options: WriteOptions): Promise<models.DocumentPut> {
+    const requestId = requestIdOrNew(options.requestId);
+    const call = { method: "PUT", target: this.#pathOf(document.id), body: encode(document), requestId };
+    const response = await this.#putWhenThereIsRoom(call);
+    try {
+      return read<models.DocumentPut>(response, "status");
+    } catch (error) {
+      throw Object.assign(error as ProtocolError, { outcomeUnknown: true, requestId });
+    }
+  }
+
+  putAll(documents: Items<models.NewDocument>, options: BatchOptions): Promise<BatchResult> {
+    return sendBatches(documents, options, {
+      bytesMax: BATCH_BYTES_MAX,
+      send: (batch, requestId) => {
+        const body = `{"documents":[${[...batch.values()].join(",")}]}`;
+        return this.#putWhenThereIsRoom({ method: "POST", target: `${this.#path}/documents`, body, requestId });
+      },
+      read: (batch, response) =>
+        itemRows(response, batch.size, "documents").map((row) =>
+          row.status === "rejected" ? { ...row, error_type: row.code } : { ...row, status: "ok" },
+        ),
+    });
+  }
+
+  async get(id: string, { withText = true, waitMs = 0 }: models.DocumentOptions): Promise<models.StoredDocument> {
+    const target = withParams(this.#pathOf(id), { with_text: withText, wait_ms: wholeMs(waitMs) });
+    return read<models.StoredDocument>(await this.send({ method: "GET", target }), "status");
+  }
+
+  async page(
+    options: models.DocumentSelection & { cursor?: string | null; limit?: number },
+  ): Promise<models.DocumentPage> {
+    const { cursor, limit = 100, source, status } = options;
+    const target = withParams(`${this.#path}/documents`, { cursor, limit, source, status });
+    const page = read<models.DocumentPage>(await this.send({ method: "GET", target }), "documents");
+    return { documents: page.documents, nextCursor: page.nextCursor ?? null };
+  }
+
+  async delete(id: string, options: WriteOptions): Promise<void> {
+    await this.send({ method: "DELETE", target: this.#pathOf(id), requestId: requestIdOrNew(options.requestId) });
+  }
+
+  async backlog({ waitMs = 0, untilChunks = 0 }: models.BacklogOptions): Promise<models.Backlog> {
+    const target = withParams(`${this.#path}/backlog`, { wait_ms: wholeMs(waitMs), until_chunks: untilChunks });
+    return read<models.Backlog>(await this.send({ method: "GET", target }), "chunksMax");
+  }
+
+  async waitForBacklog(untilChunks: number): Promise<models.Backlog> {
+    const watch = this.#stallWatch();
+    for (;;) {
+      const waiting = await this.backlog({ waitMs: POLL_MS, untilChunks });
+      if (waiting.chunks <= untilChunks) return waiting;
+      watch(waiting.chunks, waiting.stalled);
+    }
+  }
+
+  async reembed(embeddingProvider: string): Promise<models.Reembedding> {
+    const watch = this.#stallWatch();
+    const target = `${this.#path}/reembed`;
+    let cursor: string | undefined;
+    for (;;) {
+      const body = encode({ embeddingProvider, cursor });
+      const response = await this.send({ method: "POST", target, body, requestId: requestIdOrNew(undefined) });
+      const step = read<ReembeddingStep>(response, "state");
+      if (step.state === "completed") return { collection: step.collection, total: step.total };
+      watch(step.chunksToEmbed, step.stalled);
+      cursor = step.cursor;
+    }
+  }
+
+  #pathOf(id: string): string {
+    return `${this.#path}/documents/${pathSegment(id)}`;
+  }
+
+  /** Ends a wait when more than `retries` answers in a row are stalled and show no progress. */
+  #stallWatch(): (chunks: number, stalled?: string) => void {
+    let [stalls, before] = [0, 0];
+    return (chunks, stalled = "") => {
+      stalls = stalled && chunks >= before ? stalls + 1 : 0;
+      before = chunks;
+      if (stalls > (this.options.retries ?? DEFAULTS.retries)) {
+        throw new UnavailableError(`The embedding of collection "${this.collection}" is stalled: ${stalled}`);
+      }
+    };
+  }
+
+  #isWaitedFor(error: unknown): error is RateLimitError {
+    if (!(error instanceof RateLimitError) || error.code !== "QUEUE_FULL") return false;
+    return (error.retryAfterMs ?? 0) <= (this.options.maxRetryAfterMs ?? DEFAULTS.maxRetryAfterMs);
+  }
+
+  async #putWhenThereIsRoom(call: Call): Promise<RawResponse> {
+    let outcomeUnknown = false;
+    let hadRoom = false;
+    try {
+      for (;;) {
+        try {
+          return await this.send(call);
+        } catch (refusal) {
+          if (!this.#isWaitedFor(refusal)) throw refusal;
+          outcomeUnknown ||= refusal.outcomeUnknown;
+          const { chunks, chunksMax } = await this.backlog({});
+          const enough = Math.floor((chunksMax * 3) / 4);
+          // The backlog may have just shrunk. If it has room twice, another queue is full.
+          if (hadRoom && chunks <= enough) throw refusal;
+          hadRoom = chunks <= enough;
+          if (!hadRoom) await this.waitForBacklog(enough);
+        }
+      }
+    } catch (error) {
+      if (error instanceof WaggleError) {
+        error.outcomeUnknown ||= outcomeUnknown;
+        error.requestId = call.requestId ?? null;
+      }
+      throw error;
+    }
+  }
+}

@@ -253,6 +253,8 @@ class collection_state final : public collection_actor::base, public tenanted {
   void changed(const std::shared_ptr<const catalog_change>& news) {
     const auto& change = *news;
     record_ = std::make_shared<const collection_record>(change.record);
+    if (change.dropped && is_held_)
+      for (auto& held : std::exchange(held_, {})) held.second.deliver(write_reply(collection_was_replaced()));
     restoring_ = !change.dropped && record_->restoring();
     if (std::exchange(locked_, !change.dropped && record_->locked()) && !is_held_) hold(0);
     shards_.changed(record_, news);

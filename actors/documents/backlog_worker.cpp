@@ -61,6 +61,7 @@ result<planned_entry> plan_entry(const collection_reader& reader, std::span<cons
                                  const model_results& results, std::set<std::string>& metered) {
   planned_entry entry;
   auto& command = *entry.command;
+  command.planned_for = reader.record().id;
   for (; entry.documents < ids.size() && entry.bytes < read_bytes_max; ++entry.documents) {
     const auto stored = read_document(reader, ids[entry.documents]);
     if (!stored) return stored.error();

@@ -7,6 +7,7 @@
 #include "actors/documents/version_plans.hpp"
 #include "actors/operations/point_reads.hpp"
 #include "storage/payload/filter_builder.hpp"
+#include "storage/payload/payload.hpp"
 #include "storage/schema/collection_schema.hpp"
 
 namespace waggle::documents {
@@ -48,6 +49,11 @@ void show_published(document_summary& summary, published_version version) {
   summary.chunks = version.chunks;
 }
 
+bool is_chunk_payload(const std::string& document, const stored_chunk& chunk) {
+  const auto parent = parent_id(chunk.data.payload);
+  return parent && *parent == document;
+}
+
 result<whole_document> whole_of(const stored_document& stored) {
   whole_document whole;
   whole.id = stored.id;
@@ -58,9 +64,11 @@ result<whole_document> whole_of(const stored_document& stored) {
     const auto chunks = pending_chunks(stored);
     if (!chunks.empty()) whole.text.emplace();
     for (const auto& chunk : chunks) whole.text->append(chunk.content);
-  } else if (whole.searchable && whole.chunks != stored.current.size()) {
+  } else if (const auto is_own = [&stored](const stored_chunk& one) { return is_chunk_payload(stored.id, one); };
+             whole.searchable &&
+             (whole.chunks != stored.current.size() || !std::ranges::all_of(stored.current, is_own))) {
     whole.status = document_status::failed;
-    whole.error = "Some of its chunks were deleted; put it again";
+    whole.error = "Some of its chunks were deleted or overwritten; put it again";
   } else if (whole.searchable) {
     whole.text.emplace();
     for (const auto& chunk : stored.current) whole.text->append(chunk.content);
@@ -157,6 +165,40 @@ class page_merger {
   std::map<std::string, document_summary> by_position_;
 };
 
+/// Fails the documents of which a client has deleted or overwritten chunks. A count over all of them is halved until it
+/// finds those, and the store has the last word, because they may have been put again meanwhile.
+reply<void> find_missing_chunks(ops::context& c, const collection_reader& with_views,
+                                std::span<document_summary* const> documents) {
+  if (documents.empty()) co_return result<void>();
+  std::vector<match_value> ids;
+  std::uint64_t chunks = 0;
+  for (const auto* one : documents) {
+    ids.emplace_back(std::string_view(one->id));
+    chunks += one->chunks;
+  }
+  const auto schema = with_views.schema();
+  const auto accept = filter_builder(schema->filters()).match_any("parent_id", ids).build();
+  if (!accept) co_return accept.error();
+  auto counting =
+      c.db.compute(c.scope, [&]() -> result<std::uint64_t> { return shard_view::count(with_views.views(), &*accept); });
+  const auto counted = co_await std::move(counting);
+  if (!counted) co_return counted.error();
+  if (*counted == chunks) co_return result<void>();
+  if (const auto half = documents.size() / 2; half > 0) {
+    if (const auto done = co_await find_missing_chunks(c, with_views, documents.first(half)); !done) co_return done;
+    co_return co_await find_missing_chunks(c, with_views, documents.subspan(half));
+  }
+  auto& suspect = *documents.front();
+  auto reading = c.db.read_disk(c.scope, [&] { return read_whole(with_views, suspect.id, false); });
+  const auto whole = co_await std::move(reading);
+  if (!whole && whole.error().code != ec::vector_not_found) co_return whole.error();
+  if (whole && *whole && (*whole)->status == document_status::failed) {
+    suspect.status = document_status::failed;
+    suspect.error = (*whole)->error;
+  }
+  co_return result<void>();
+}
+
 }  // namespace
 
 reply<whole_document> get_document(ops::context& c, const std::string& collection, const std::string& id, int wait_ms) {
@@ -192,7 +234,13 @@ reply<document_page> list_documents(ops::context& c, const embedding_jobs& jobs,
   if (!firsts) co_return firsts.error();
   auto merging =
       c.db.read_disk(c.scope, [&] { return page_merger(with_views, after, *firsts).merge(*unpublished, limit); });
-  co_return co_await std::move(merging);
+  auto page = co_await std::move(merging);
+  if (!page) co_return page;
+  std::vector<document_summary*> ready;
+  for (auto& one : page->documents)
+    if (one.status == document_status::ready && one.chunks > 1) ready.push_back(&one);
+  if (const auto checked = co_await find_missing_chunks(c, with_views, ready); !checked) co_return checked.error();
+  co_return page;
 }
 
 reply<backlog> await_backlog(ops::context& c, const std::string& collection, std::uint64_t chunks_max, int wait_ms) {

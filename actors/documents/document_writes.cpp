@@ -3,9 +3,10 @@
 
 #include "actors/documents/documents.hpp"
 #include "actors/documents/version_drafts.hpp"
+#include "actors/operations/collections.hpp"
 #include "actors/operations/conflict_backoff.hpp"
 #include "actors/operations/point_reads.hpp"
-#include "actors/operations/word_hashes.hpp"
+#include "actors/operations/vector_source.hpp"
 #include "actors/operations/write_support.hpp"
 #include "actors/protocol/write_command.hpp"
 #include "base/crypto.hpp"
@@ -14,7 +15,6 @@
 #include "storage/format_gate.hpp"
 #include "storage/payload/filter_builder.hpp"
 #include "storage/schema/collection_schema.hpp"
-#include "storage/schema/notes_document.hpp"
 #include "storage/text/inline_data.hpp"
 
 namespace waggle::documents {
@@ -48,13 +48,9 @@ class document_put {
   reply<void> admit() {
     if (!c_.db.all_speak(format_gate::release_0_3)) co_return format_gate::not_finalized("A document");
     if (const auto opened = co_await reopen(); !opened) co_return opened;
-    const auto& config = reader_->record().config;
-    if (auto has = ops::check_has_default_vector(config); !has) co_return has;
-    if (auto known = c_.db.providers().check(config.embedding_provider, config.dimension); !known) co_return known;
-    if (auto same = ops::check_embedding_model(c_, reader_->record()); !same) co_return same;
-    const version_drafter sizes(c_, reader_->record());
-    auto checking = sizes.has_model() ? check_backlog() : check_takes_word_hashes();
+    auto checking = ops::has_model(reader_->record()) ? check_model() : check_without_model();
     if (const auto may = co_await std::move(checking); !may) co_return may;
+    const version_drafter sizes(c_, reader_->record());
     auto preparing = c_.db.take_in(c_.scope, [this] { return prepare(); });
     if (const auto prepared = co_await std::move(preparing); !prepared) co_return prepared;
     std::size_t bytes = 0;
@@ -75,7 +71,10 @@ class document_put {
     return {};
   }
 
-  reply<void> check_backlog() {
+  reply<void> check_model() {
+    const auto& config = reader_->record().config;
+    if (auto known = c_.db.providers().check(config.embedding_provider, config.dimension); !known) co_return known;
+    if (auto same = ops::check_embedding_model(c_, reader_->record()); !same) co_return same;
     if (inputs_.empty()) co_return result<void>();
     auto reading = c_.db.read_disk(c_.scope, [this] { return read_backlog(*reader_); });
     const auto waiting = co_await std::move(reading);
@@ -88,13 +87,22 @@ class document_put {
     co_return full;
   }
 
-  reply<void> check_takes_word_hashes() {
-    const auto foreign = co_await ops::holds_only_client_vectors(c_, *reader_);
-    if (!foreign) co_return foreign.error();
-    if (!*foreign) co_return result<void>();
-    co_return failure(ec::validation_error, "Collection '" + collection_ +
-                                                "' has vectors of your own, and no embedding model to make comparable "
-                                                "ones; put documents into another collection");
+  reply<void> check_without_model() {
+    const auto source = co_await ops::find_vector_source(c_, *reader_);
+    if (!source) co_return source.error();
+    if (*source == vector_origin::client && !ops::embeds_nothing(reader_->record()))
+      co_return failure(ec::validation_error, "Collection '" + collection_ +
+                                                  "' has vectors of your own, and no embedding model to make "
+                                                  "comparable ones; put documents into another collection");
+    if (inputs_.empty()) co_return result<void>();
+    // The hashes of a chunk cover its headings, so its content would not show what they are.
+    if (ops::embeds_texts(*source))
+      co_return co_await ops::note_vector_source(c_, *reader_, vector_origin::word_hashes);
+    if (reader_->record().config.may_lack_default_vector()) co_return result<void>();
+    auto altering = ops::alter_collection(c_, collection_, change_vectors_op{.default_optional = true}, "optional");
+    const auto done = co_await std::move(altering);
+    if (!done) co_return done.error();
+    co_return result<void>();
   }
 
   reply<void> attempt(int number) {
@@ -104,12 +112,14 @@ class document_put {
     if (const auto drafted = co_await std::move(drafting); !drafted) co_return drafted;
     if (drafter_->has_model()) co_await find_vectors_elsewhere();
     auto command = ops::command_of(c_, ops::step_of(number));
+    command->planned_for = reader_->record().id;
     auto planning = c_.db.compute(c_.scope, [this, &command] { return plan_open(*command); });
     const auto planned = co_await std::move(planning);
     if (!planned) co_return planned.error();
     open_ = *planned;
+    // Backups and the embedding jobs go by this mark.
     if (std::ranges::any_of(open_, [this](std::size_t place) { return outcomes_[place].chunks_to_embed > 0; }))
-      if (const auto marked = co_await mark_collection(); !marked) co_return marked;
+      if (const auto marked = co_await ops::add_note(c_, *reader_, "documents", "true"); !marked) co_return marked;
     // A retry has to find the first attempt's outcome, or it could undo a later put.
     const bool changes = std::ranges::any_of(open_, [this](std::size_t place) { return outcomes_[place].changed; });
     if (open_.empty() || (!changes && command->request_key.empty())) {
@@ -198,22 +208,6 @@ class document_put {
     outcome.chunks_to_embed =
         static_cast<std::size_t>(std::ranges::count(version.chunks, nullptr, &chunk_draft::vector));
     return op;
-  }
-
-  /// Backups and the embedding jobs go by this mark.
-  reply<void> mark_collection() {
-    for (ops::conflict_backoff retries(c_.scope); !reader_->schema()->stages_documents();) {
-      const auto& notes = reader_->record().notes;
-      auto command = std::make_shared<write_command>();
-      command->ops.emplace_back(set_notes_op{notes_document(notes).with("documents", "true"), notes});
-      auto writing = c_.db.write(c_.scope, collection_, std::move(command));
-      const auto done = co_await std::move(writing);
-      if (done) break;
-      if (done.error().code != ec::conflict) co_return done.error();
-      if (const auto waited = co_await retries.wait(); !waited) co_return waited;
-      if (const auto opened = co_await reopen(); !opened) co_return opened;
-    }
-    co_return result<void>();
   }
 
   /// Leaves those open that another write has changed since they were read.

@@ -5,5 +5,7 @@ documents_lib = static_library('waggle_documents',
     'document_reads.cpp', 'document_writes.cpp', 'stored_document.cpp', 'version_drafts.cpp']),
   custom_target(kwargs: async_unit, output: 'embedding_jobs.unity.cpp', input: [
     'backlog_worker.cpp', 'embedding_jobs.cpp', 'model_calls.cpp']),
+  custom_target(kwargs: async_unit, output: 'reembedding.unity.cpp', input: [
+    'change_feed.cpp', 'reembedding.cpp', 'replacement_plan.cpp', 'replacement_settings.cpp']),
   override_options: cold_code, include_directories: root_inc, dependencies: documents_deps)
 documents_dep = declare_dependency(link_with: documents_lib, dependencies: documents_deps)

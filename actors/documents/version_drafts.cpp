@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/operations/text_chunks.hpp"
+#include "actors/operations/vector_source.hpp"
 #include "base/checksum.hpp"
 #include "base/crypto.hpp"
 #include "base/limits.hpp"
@@ -41,7 +42,8 @@ result<void> check_metadata(const std::string& metadata, bool paged) {
 
 version_drafter::version_drafter(const ops::context& c, const collection_record& collection)
     : dimension_(collection.config.dimension),
-      has_model_(c.db.providers().is_remote(collection.config.embedding_provider)) {
+      has_model_(ops::has_model(collection)),
+      embeds_(ops::embeds_texts(ops::known_vector_source(collection))) {
   const auto schema = collection.schema();
   const auto& provider = collection.config.embedding_provider;
   const auto& roles = schema->roles();
@@ -83,8 +85,8 @@ result<new_version> version_drafter::draft(const document_input& input, const st
     if (has_model_) {
       chunk.hash = hash_of(chunk);
     } else {
-      chunk.vector = &word_hashes_.emplace_back(dimension_);
-      bm25_embedding(chunk.model_input(), word_hashes_.back());
+      chunk.vector = &word_hashes_.emplace_back(embeds_ ? dimension_ : 0);
+      if (embeds_) bm25_embedding(chunk.model_input(), word_hashes_.back());
     }
   }
   if (auto valid = check_metadata(input.info.metadata, has_pages(version.chunks)); !valid) return valid.error();

@@ -22,10 +22,10 @@ class version_drafter {
   std::string hash_of(const document_chunk& chunk) const;
 
   const std::uint32_t dimension_;
-  const bool has_model_;
+  const bool has_model_, embeds_;
   std::string model_;  ///< all that a vector depends on beside the text
   chunk_limits limits_;
-  std::deque<std::vector<float>> word_hashes_;
+  std::deque<std::vector<float>> word_hashes_;  ///< empty ones unless the collection embeds
 };
 
 }  // namespace waggle::documents

@@ -232,6 +232,11 @@ std::vector<const stored_chunk*> waiting_chunks(const stored_document& stored) {
   return waiting;
 }
 
+bool is_overtaken(const stored_document& stored) {
+  const auto others = digest_of_other_points(stored);
+  return stored.pending && !others.empty() && others != stored.pending->replaces;
+}
+
 std::optional<step_plan> plan_step(const stored_document& stored, const model_results& results,
                                    std::set<std::string>& metered, bool expires) {
   const auto is_queued = [](const stored_chunk& one) { return one.data.expires_ms == chunk_stage::waiting; };
@@ -244,7 +249,7 @@ std::optional<step_plan> plan_step(const stored_document& stored, const model_re
       std::ranges::find_if(waiting, [&](const auto* one) { return results.refused.contains(one->hash); });
   auto error = refused == waiting.end() ? std::string() : refusal_of_chunk(**refused);
   std::optional<document_op> published;
-  if (const auto others = digest_of_other_points(stored); !others.empty() && others != stored.pending->replaces) {
+  if (is_overtaken(stored)) {
     error = "A point with its id was written while it waited; put it again to replace that point";
   } else if (std::ranges::all_of(waiting, has_vector)) {
     published = publish_pending(stored, results, expires);

@@ -33,6 +33,8 @@ document_op plan_put(const stored_document& stored, const new_version& version, 
 std::vector<chunk_draft> pending_chunks(const stored_document& stored);
 /// The staged chunks that need the model. The head is the last.
 std::vector<const stored_chunk*> waiting_chunks(const stored_document& stored);
+/// Whether a point was written under the document's id while its pending version waited.
+bool is_overtaken(const stored_document& stored);
 
 /// What a model has made of some texts, by their hashes.
 struct model_results {

@@ -15,8 +15,10 @@ collection_registrar::collection_registrar(runtime& rt, hub_api& hub, ledger& bo
       tasks_(rt, "collection_registrar") {}
 
 void collection_registrar::take(const std::vector<catalog_change>& changes) {
-  for (const auto& change : changes)
+  for (const auto& change : changes) {
     if ((change.created || change.dropped) && !is_annex(change.record.owner) && !change.record.config.is_graph()) news_.push(change);
+    if (change.replaced && change.replaced->uuid != change.record.uuid) news_.push(catalog_change{*change.replaced, true});
+  }
   arrived_.notify();
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/operations/vector_source.hpp"
 #include "actors/operations/write_support.hpp"
 #include "actors/protocol/write_command.hpp"
 #include "storage/payload/payload.hpp"
@@ -136,7 +137,13 @@ reply<std::vector<operation>> plan_text_update(context& c, const collection_read
           return failure::validation(name, "belongs to the chunks of text '" + update.id + "'; use source_" + name);
     if (!text) return replace_metadata(*chunks, update, c.config.limits.payload_bytes_max);
     auto planned = replace_content(*chunks, update, *text, c.config.limits.payload_bytes_max);
-    if (planned && !update.vector)
+    const auto& first = chunks->front().data;
+    const auto source = known_vector_source(reader.record());
+    const bool embeds = has_word_hashes(first) ? !embeds_nothing(reader.record())
+                                               : source == vector_origin::model || source == vector_origin::word_hashes;
+    if (!embeds && !update.vector && !first.vector.empty())
+      return failure::validation("vector", "is required beside `text`: the chunks have vectors of your own");
+    if (planned && embeds && !update.vector)
       for (const auto& p : std::get<replace_text_op>(planned->front()).points)
         contents.push_back(content_in(p.payload));
     return planned;

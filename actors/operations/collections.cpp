@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/operations/shard_questions.hpp"
+#include "actors/operations/vector_source.hpp"
 #include "actors/operations/write_support.hpp"
 #include "actors/protocol/peer_headers.hpp"
 #include "actors/protocol/write_command.hpp"
@@ -31,8 +32,13 @@ reply<std::vector<snapshot_record>> snapshots_of(context& c, const std::string& 
 
 reply<write_outcome> create_collection(context& c, wanted_collection& wanted) {
   auto& config = wanted.config;
-  if (config.dimension == 0) config.embedding_provider = "bm25";  // there is no vector to embed into
-  if (auto fits = c.db.providers().check(config.embedding_provider, config.dimension); !fits) co_return fits.error();
+  if (config.embedding_provider == no_provider && !c.db.providers().is_remote(config.embedding_provider)) {
+    if (auto may = all_know_newest_operations(c, format_gate::release_0_3); !may) co_return may.error();
+    wanted.notes.vector_source = name_of(vector_origin::client);
+  } else {
+    if (config.dimension == 0) config.embedding_provider = "bm25";  // there is no vector to embed into
+    if (auto fits = c.db.providers().check(config.embedding_provider, config.dimension); !fits) co_return fits.error();
+  }
   if (config.has_new_vector_kinds())
     if (auto may = all_know_newest_operations(c, peer_wire::named_vectors_since); !may) co_return may.error();
   if (wanted.strict_replication)

@@ -22,6 +22,8 @@ struct collection_notes {
   std::string embedding_model;                 ///< of its provider when it was created; "": not known
   embedding_roles roles;                       ///< likewise
   bool stages_documents = false;
+  std::string vector_source;  ///< its name, unless the configuration or the points tell
+  bool is_replacement = false;
 
   /// "" when there is nothing to keep. VALIDATION_ERROR: it could not be read again.
   result<std::string> text() const;
@@ -39,6 +41,10 @@ inline vector_catalog catalog_of(const collection_config& config, const collecti
 /// Returns the operation id. `change` is called again when another request has changed the notes meanwhile.
 reply<std::uint64_t> change_notes(context& c, const std::string& name,
                                   std::function<result<void>(collection_notes&)> change);
+
+/// Sets one member of the notes unless it is there, apart from the request's id. NOT_READY if the name has gone to
+/// another collection.
+reply<void> add_note(context& c, const collection_reader& reader, std::string_view member, std::string_view json);
 
 struct wanted_collection {
   collection_config config;

@@ -1,8 +1,10 @@
 #include "actors/operations/execution.hpp"
 
 #include "actors/operations/lost_vectors.hpp"
+#include "actors/operations/marked_hashes.hpp"
 #include "actors/operations/query_stages.hpp"
 #include "actors/operations/retriever.hpp"
+#include "actors/operations/vector_source.hpp"
 #include "actors/operations/write_support.hpp"
 
 namespace waggle::ops {
@@ -59,7 +61,15 @@ reply<std::vector<float>> rerank_scores(context& c, const rerank_options& option
 
 reply<void> execute_in_stages(context& c, const collection_reader& reader, query_request& plan,
                               const result_sink& sink) {
+  if (may_have_marked_hashes(reader.record()))
+    if (auto skipped = skip_marked_hashes(reader.record(), plan.root); !skipped) co_return skipped;
   for (auto* step = step_to_embed(plan.root); step != nullptr; step = step_to_embed(plan.root)) {
+    const auto source = co_await find_vector_source(c, reader);
+    if (!source) co_return source.error();
+    if (!embeds_texts(*source)) {  // word hashes would rank at random among a client's vectors
+      step->what = query_step::kind::text;
+      continue;
+    }
     auto embedding = embed_one(c, reader.record(), step->text);
     auto values = co_await std::move(embedding);
     if (!values) co_return values.error();
@@ -89,12 +99,14 @@ reply<void> execute_in_stages(context& c, const collection_reader& reader, query
 
 reply<void> execute(context& c, const collection_reader& reader, query_request& plan, const result_sink& sink) {
   note_limit(c.scope, plan);
+  if (may_have_marked_hashes(reader.record())) return execute_in_stages(c, reader, plan, sink);
   if (plan.rerank || step_to_embed(plan.root) != nullptr) return execute_in_stages(c, reader, plan, sink);
   return find_in_job(c, reader, plan, sink);
 }
 
 reply<void> batch_execution::execute(std::size_t index, const result_sink& sink) {
-  if (plans_.size() > 1 && may_share_scan(*plans_[index])) return execute_shared(index, sink);
+  if (plans_.size() > 1 && may_share_scan(*plans_[index]) && !may_have_marked_hashes(reader_.record()))
+    return execute_shared(index, sink);
   return ops::execute(c_, reader_, *plans_[index], sink);
 }
 

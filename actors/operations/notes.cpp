@@ -5,6 +5,7 @@
 #include "actors/protocol/peer_headers.hpp"
 #include "actors/protocol/write_command.hpp"
 #include "base/text_out.hpp"
+#include "storage/format_gate.hpp"
 #include "storage/payload/payload.hpp"
 #include "storage/schema/notes_document.hpp"
 #include "storage/text/analysis_settings.hpp"
@@ -27,7 +28,7 @@ void read_members(const json_value& object, std::map<std::string, std::string>& 
 
 result<std::string> collection_notes::text() const {
   if (vector.empty() && !vector_deleted && params.empty() && metadata.empty() && indexes.empty() && text_analysis.empty() && embedding_model.empty() &&
-      roles == embedding_roles() && !stages_documents)
+      roles == embedding_roles() && !stages_documents && vector_source.empty() && !is_replacement)
     return std::string();
   std::string out;
   json_writer w(out);
@@ -45,6 +46,8 @@ result<std::string> collection_notes::text() const {
     w.end_object();
   }
   if (stages_documents) w.member("documents", true);
+  if (!vector_source.empty()) w.member("vector_source", vector_source);
+  if (is_replacement) w.member("replacement", true);
   w.end_object();
   // They lie deeper here than they came.
   json_parser parser;
@@ -66,6 +69,8 @@ result<collection_notes> notes_of(const collection_record& record) {
   if (const auto model = stored["embedding_model"]; model.is_string()) notes.embedding_model = model.as_string();
   notes.roles = record.schema()->roles();
   notes.stages_documents = record.schema()->stages_documents();
+  if (const auto source = stored["vector_source"]; source.is_string()) notes.vector_source = source.as_string();
+  notes.is_replacement = record.schema()->is_replacement();
   return notes;
 }
 
@@ -86,6 +91,7 @@ reply<bool> change_text_analysis(context& c, const std::string& name, const coll
   if (auto known = all_know_newest_operations(c, peer_wire::text_analysis_since); !known) co_return known.error();
   const auto wanted = read_text_analysis(settings);
   if (!wanted) co_return wanted.error();
+  if (wanted->fields && !c.db.all_speak(format_gate::release_0_3)) co_return format_gate::not_finalized("text_analysis.fields");
   const auto before = reader.schema();
   auto changing = change_notes(c, name, [settings](collection_notes& notes) {
     notes.text_analysis = settings.to_text();
@@ -113,6 +119,25 @@ reply<std::uint64_t> change_notes(context& c, const std::string& name, std::func
     if (done.error().code != ec::conflict) co_return done.error();
     if (const auto waited = co_await retries.wait(); !waited) co_return waited.error();
   }
+}
+
+reply<void> add_note(context& c, const collection_reader& reader, std::string_view member, std::string_view json) {
+  auto notes = reader.record().notes;
+  const auto& name = reader.record().config.name;
+  for (conflict_backoff retries(c.scope); notes_document(notes)[member].missing();) {
+    auto command = std::make_shared<write_command>();
+    command->ops.emplace_back(set_notes_op{notes_document(notes).with(member, json), notes});
+    command->planned_for = reader.record().id;
+    auto writing = c.db.write(c.scope, name, std::move(command));
+    const auto done = co_await std::move(writing);
+    if (done) break;
+    if (done.error().code != ec::conflict) co_return done.error();
+    if (const auto waited = co_await retries.wait(); !waited) co_return waited;
+    const auto opened = co_await c.db.open(c.scope, name, false);
+    if (!opened) co_return opened.error();
+    notes = (*opened)->record().notes;
+  }
+  co_return result<void>();
 }
 
 result<void> collection_change::merge_into(collection_notes& notes) const {

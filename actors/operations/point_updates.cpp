@@ -4,6 +4,7 @@
 
 #include "actors/operations/chunked_texts.hpp"
 #include "actors/operations/uuid_ids.hpp"
+#include "actors/operations/vector_source.hpp"
 #include "actors/operations/write_run.hpp"
 #include "storage/apply/records.hpp"
 #include "storage/json/vector_request.hpp"
@@ -82,23 +83,60 @@ std::size_t measure_update(const std::vector<operation>& ops, std::vector<std::s
 
 reply<embedder::vectors> embed_for_update(write_run& run, const std::vector<std::string>& texts) {
   if (auto same = check_embedding_model(run.c, run.reader->record()); !same) co_return same.error();
-  if (auto has = check_has_default_vector(run.config()); !has) co_return has.error();
   co_return co_await run.embeddings.embed(run.reader->record(), texts);
+}
+
+/// The text that an update without a vector brings: as `text`, or as its payload's content.
+std::optional<std::string> new_text_of(const point_update& update) {
+  if (update.invalid || update.vector) return std::nullopt;
+  if (update.text || !update.payload) return update.text;
+  auto content = content_in(*update.payload);
+  return content.empty() ? std::nullopt : std::optional(std::move(content));
+}
+
+/// Whether each update makes a new vector from its `text`, which a changed content becomes. Word hashes replace only
+/// word hashes, unless the collection has chosen them. Blocking.
+result<std::vector<bool>> decide_embeddings(const collection_reader& reader, std::vector<point_update>& updates,
+                                            const chunks_by_text& chunked) {
+  std::vector<bool> embeds(updates.size());
+  const auto source = known_vector_source(reader.record());
+  const bool is_chosen = source == vector_origin::model || source == vector_origin::word_hashes;
+  if (embeds_nothing(reader.record()) || source == vector_origin::none) return embeds;
+  std::vector<std::string> ids;
+  std::vector<std::size_t> places;
+  for (std::size_t i = 0; i < updates.size(); ++i) {
+    if (chunked.contains(updates[i].id) || !new_text_of(updates[i])) continue;
+    embeds[i] = is_chosen && updates[i].text;
+    if (embeds[i]) continue;
+    ids.push_back(updates[i].id);
+    places.push_back(i);
+  }
+  auto place = places.begin();
+  const auto decide = [&](const std::string& /*id*/, std::optional<point_record>& stored) {
+    const auto i = *place++;
+    auto text = new_text_of(updates[i]);
+    if (!stored || (!updates[i].text && text == content_in(stored->data.payload))) return true;
+    embeds[i] = source == vector_origin::model || has_word_hashes(stored->data);
+    if (embeds[i]) updates[i].text = std::move(text);
+    return true;
+  };
+  if (const auto read = reader.get_each(ids, decide, false); !read) return read.error();
+  return embeds;
 }
 
 /// Embeds the texts of a batch's points together, instead of with a call each. Returns a vector for each update, which
 /// is empty where `plan_update` has to do that.
 reply<embedder::vectors> embed_together(write_run& run, std::vector<point_update>& updates,
-                                        const chunks_by_text& chunked) {
+                                        const std::vector<bool>& embeds) {
   embedder::vectors all(updates.size());
   if (!run.c.db.providers().is_remote(run.config().embedding_provider)) co_return all;
   std::vector<std::size_t> places;
   std::vector<std::string> texts;
   for (std::size_t i = 0; i < updates.size(); ++i) {
-    const auto& update = updates[i];
-    if (update.invalid || !update.text || update.vector || chunked.contains(update.id)) continue;
+    const auto& text = updates[i].text;
+    if (!embeds[i] || !text) continue;
     places.push_back(i);
-    texts.push_back(*update.text);
+    texts.push_back(*text);
   }
   if (texts.size() < 2) co_return all;
   const auto bytes = texts.size() * run.config().dimension * sizeof(float);
@@ -135,7 +173,7 @@ result<void> fit_named_update(const collection_config& config, update_point_op& 
 }
 
 /// The next items of the log entry. Consumes `update`, and `embedded`, the vector of its text if that is known.
-reply<std::vector<operation>> plan_update(write_run& run, point_update& update, bool chunked,
+reply<std::vector<operation>> plan_update(write_run& run, point_update& update, bool chunked, bool embeds,
                                           std::vector<float>& embedded) {
   if (update.invalid) co_return *update.invalid;
   const auto& config = run.config();
@@ -150,8 +188,7 @@ reply<std::vector<operation>> plan_update(write_run& run, point_update& update, 
   if (chunked) co_return co_await plan_text_update(run.c, *run.reader, op, text, run.embeddings, run.accepted_points());
   if (text || (op.payload && update.keep_content))
     if (const auto merged = co_await merge_content(run, op, text); !merged) co_return merged.error();
-  const bool embeds = text && !op.vector;
-  if (embeds && embedded.empty()) {
+  if (embeds && text && embedded.empty()) {
     const std::vector<std::string> one(1, *text);
     auto vectors = co_await embed_for_update(run, one);
     if (!vectors) co_return vectors.error();
@@ -160,7 +197,7 @@ reply<std::vector<operation>> plan_update(write_run& run, point_update& update, 
   if (embeds) op.vector = std::move(embedded);
   if (op.vector && !(op.vector->empty() && config.may_lack_default_vector()))
     if (auto fine = check_vector(config, *op.vector); !fine) co_return fine.error();
-  if (embeds) run.embeddings.meter(run.accepted_points(), text->size());
+  if (embeds && text) run.embeddings.meter(run.accepted_points(), text->size());
   std::vector<operation> ops;
   ops.emplace_back(std::move(op));
   co_return ops;
@@ -181,17 +218,26 @@ reply<void> update_by_exact_ids(write_run& run, point_updates& change) {
     co_return failure(
         ec::not_implemented,
         "config.atomic: each update succeeds or fails independently; remove it and check each item's status");
-  auto finding = run.c.db.read_disk(run.c.scope, [&] { return texts_among(*run.reader, updated_ids(change)); });
+  std::vector<bool> embeds;
+  auto finding = run.c.db.read_disk(run.c.scope, [&]() -> result<chunks_by_text> {
+    auto chunked = texts_among(*run.reader, updated_ids(change));
+    if (!chunked) return chunked;
+    auto decided = decide_embeddings(*run.reader, change.items, *chunked);
+    if (!decided) return decided.error();
+    embeds = std::move(*decided);
+    return chunked;
+  });
   const auto texts = co_await std::move(finding);
   if (!texts) co_return texts.error();
-  auto embedded = co_await embed_together(run, change.items, *texts);
+  auto embedded = co_await embed_together(run, change.items, embeds);
   if (!embedded) co_return embedded.error();
   std::vector<operation> ops;
   std::vector<std::string> item_ids;
   std::size_t bytes = 0;  // an update by text has all of the point's payload
   for (auto& update : change.items) {
-    auto& vector = (*embedded)[run.out.items.size()];
-    auto planned = co_await plan_update(run, update, texts->contains(update.id), vector);
+    const auto place = run.out.items.size();
+    const bool is_embedded = embeds[place];
+    auto planned = co_await plan_update(run, update, texts->contains(update.id), is_embedded, (*embedded)[place]);
     if (!planned && (run.fails_whole() || planned.error().code == ec::deadline_exceeded)) co_return planned.error();
     if (!planned) {
       run.reject(planned.error(), update.id);

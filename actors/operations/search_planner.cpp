@@ -1,5 +1,6 @@
 #include "actors/operations/search_planner.hpp"
 
+#include "actors/operations/vector_source.hpp"
 #include "actors/operations/write_support.hpp"
 #include "storage/payload/filter_builder.hpp"
 #include "storage/schema/collection_schema.hpp"
@@ -42,7 +43,7 @@ class search_planner {
     return *schema_;
   }
 
-  bool has_model() const { return config_.embedding_provider != "bm25"; }
+  bool has_model() const { return ops::has_model(collection_.record()); }
 
   vector_layout default_layout() const {
     return {vector_kind::dense, config_.measure, config_.vectors.default_stored_as, config_.dimension};

@@ -5,6 +5,7 @@
 
 #include "actors/operations/chunked_texts.hpp"
 #include "actors/operations/transfer.hpp"
+#include "actors/operations/vector_source.hpp"
 #include "actors/operations/write_support.hpp"
 #include "actors/protocol/write_command.hpp"
 #include "storage/apply/records.hpp"
@@ -17,6 +18,7 @@ struct transfer_wish {
   reader_ptr from;
   std::vector<std::string> ids;
   bool remove = false;
+  collection_id target = {};
   bool repeated = false;  ///< the outcome is that of an earlier try, so the destination may have newer data
 };
 using codes = std::vector<ec>;  ///< by id
@@ -25,6 +27,7 @@ using codes = std::vector<ec>;  ///< by id
 reply<codes> in_one_entry(context& c, transfer_wish& wish) {
   operation copy = copy_points_op{wish.from->record().id, shard_id{}, wish.ids, wish.remove};
   auto command = command_of(c, std::move(copy));
+  command->planned_for = wish.target;
   command->source_shards = wish.from->record().config.shard_count;
   const auto done = co_await insert_points(c, wish.destination, std::move(command));
   if (!done) co_return done.error();
@@ -90,6 +93,7 @@ reply<codes> step_by_step(context& c, transfer_wish& wish) {
   const auto read = co_await read_points(c, *wish.from, wish.ids);
   if (!read) co_return read.error();
   auto command = command_of(c, upsert_points_op{});
+  command->planned_for = wish.target;
   command->by_filter = true;  // a repeated move finds fewer
   std::vector<std::string> written;
   const auto to = co_await c.db.open(c.scope, wish.destination, false);
@@ -199,6 +203,8 @@ reply<codes> transfer(context& c, const std::string& source, const std::string& 
   if ((*from)->record().id == (*to)->record().id)
     co_return failure::validation("destination", "must be another collection");
   if (!ids) co_return ids.error();
+  if (const auto fits = co_await check_comparable(c, **from, **to); !fits) co_return fits.error();
+  wish.target = (*to)->record().id;
   auto planning = c.db.read_disk(c.scope, [&] { return plan_transfer(*ids, **to, wish); });
   const auto items = co_await std::move(planning);
   if (!items) co_return items.error();

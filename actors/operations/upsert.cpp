@@ -2,8 +2,9 @@
 #include <algorithm>
 
 #include "actors/operations/chunked_texts.hpp"
+#include "actors/operations/marked_hashes.hpp"
 #include "actors/operations/uuid_ids.hpp"
-#include "actors/operations/word_hashes.hpp"
+#include "actors/operations/vector_source.hpp"
 #include "actors/operations/write_run.hpp"
 #include "base/uuid.hpp"
 #include "storage/apply/records.hpp"
@@ -134,36 +135,46 @@ failure text_needs_vector(const point_upsert& change) {
   return rest::about_point(std::move(why), static_cast<std::size_t>(text - change.items.begin()), change.items.size());
 }
 
-reply<void> check_takes_word_hashes(write_run& run, const point_upsert& change) {
-  if (std::ranges::any_of(change.items, has_client_vector)) co_return text_needs_vector(change);
-  const auto reader = co_await run.c.db.open(run.c.scope, run.name, false);
-  if (!reader && reader.error().code == ec::collection_not_found) co_return result<void>();
-  if (!reader) co_return reader.error();
-  const auto foreign = co_await holds_only_client_vectors(run.c, **reader);
-  if (!foreign) co_return foreign.error();
-  if (*foreign) co_return text_needs_vector(change);
-  co_return result<void>();
+/// Whether the texts get vectors. Among a client's own, the route that takes vectors too asks for them.
+reply<bool> decide_embedding(write_run& run, point_upsert& change, const collection_config& config) {
+  auto source = config.embedding_provider == "bm25" ? vector_origin::automatic : vector_origin::model;
+  if (run.reader) source = known_vector_source(run.reader->record());
+  const bool is_open = source == vector_origin::automatic;
+  if (is_open && std::ranges::any_of(change.items, has_client_vector)) co_return text_needs_vector(change);
+  if (is_open && run.reader) {
+    const auto found = co_await find_vector_source(run.c, *run.reader);
+    if (!found) co_return found.error();
+    source = *found;
+  }
+  if (source != vector_origin::client) co_return embeds_texts(source);
+  if (!embeds_nothing(run.reader->record())) {
+    if (change.needs_collection) co_return text_needs_vector(change);
+    if (const auto noted = co_await note_vector_source(run.c, *run.reader, source); !noted) co_return noted.error();
+    const auto texts = text_rows_of(change);
+    for (auto* p : texts.points) mark_word_hashes(p->payload);
+    co_return true;
+  }
+  if (config.may_lack_default_vector()) co_return false;
+  if (const auto allowed = co_await run.make_default_optional(); !allowed) co_return allowed.error();
+  co_return false;
 }
 
 /// The model is called only for a request that is valid otherwise.
 reply<void> embed_texts(write_run& run, point_upsert& change) {
-  if (!change.creates_collection && !run.reader)
-    if (const auto found = co_await run.reopen(); !found) co_return found;
+  if (!run.reader) {
+    const auto found = co_await run.reopen();
+    if (!found && (!change.creates_collection || found.error().code != ec::collection_not_found)) co_return found;
+  }
   auto config = co_await embedding_config(run.c, run.name);
   if (!config) co_return config.error();
   // A new collection takes the dimension of the first vector, if its provider can embed the texts in that one.
-  if (const auto given = given_dimension(change);
-      given != 0 && given != config->dimension && given <= limits::dimension_max) {
-    const auto found = co_await run.c.db.open(run.c.scope, run.name, false);
-    if (!found && found.error().code == ec::collection_not_found &&
-        run.c.db.providers().check(config->embedding_provider, given))
-      config->dimension = static_cast<std::uint32_t>(given);
-  }
-  if (auto has = check_has_default_vector(*config); !has) co_return has;
+  if (const auto given = given_dimension(change); !run.reader && given != 0 && given <= limits::dimension_max &&
+                                                  run.c.db.providers().check(config->embedding_provider, given))
+    config->dimension = static_cast<std::uint32_t>(given);
   if (auto fits = fit_items(run.request.on_failure, change, &*config); !fits) co_return fits;
-  // The routes that take only texts, and so need no collection, hash them into any collection, as released.
-  if (change.needs_collection && config->embedding_provider == "bm25")
-    if (const auto takes = co_await check_takes_word_hashes(run, change); !takes) co_return takes;
+  const auto embeds = co_await decide_embedding(run, change, *config);
+  if (!embeds) co_return embeds.error();
+  if (!*embeds) co_return co_await run.c.scope.reserve_points(text_rows_of(change).bytes);
   const auto waiting = text_rows_of(change);
   const auto vector_bytes = waiting.points.size() * config->dimension * sizeof(float);
   if (vector_bytes > limits::log_entry_bytes_max)

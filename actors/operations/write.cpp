@@ -1,7 +1,9 @@
 #include "actors/operations/write.hpp"
 
 #include "actors/operations/inference.hpp"
+#include "actors/operations/text_filters.hpp"
 #include "actors/operations/uuid_ids.hpp"
+#include "actors/operations/vector_source.hpp"
 #include "actors/operations/write_run.hpp"
 #include "storage/apply/embedding_usage.hpp"
 
@@ -17,6 +19,13 @@ result<void> check_write(const write_run& run) {
   if (run.is_native() && (!request.condition.always() || !request.documents.empty()))
     return failure(ec::not_implemented, "A native write takes neither a condition nor documents");
   return request.is<expiry_change>() ? all_know_newest_operations(run.c) : result<void>();
+}
+
+/// The points would keep the vectors of their old texts.
+result<void> check_content_patch(const write_run& run) {
+  const auto* change = std::get_if<payload_patch>(&run.request.change);
+  if (change == nullptr || !change->patch["content"].is_string() || !has_model(run.reader->record())) return {};
+  return failure::validation("content", "is what the collection's model has embedded; update each point's `text`");
 }
 
 /// An upsert may create the collection, and a retried delete is answered even when it is gone.
@@ -101,6 +110,10 @@ reply<write_result> run_write(context& c, const std::string& collection, write_r
   if (auto fine = check_write(run); !fine) co_return fine.error();
   if (!run.reader && !may_lack_collection(run))
     if (const auto found = co_await run.reopen(); !found) co_return found.error();
+  if (auto kept = check_content_patch(run); !kept) co_return kept.error();
+  if (auto& matching = request.target.matching;
+      matching && (request.is<point_deletion>() || request.is<payload_patch>()))
+    if (const auto added = co_await add_chunk_ids(c, *run.reader, *matching); !added) co_return added.error();
   if (!request.documents.empty())
     if (const auto resolved = co_await resolve_documents(run); !resolved) co_return resolved.error();
   if (const auto done = co_await run_change(run); !done) co_return done.error();

@@ -55,7 +55,7 @@ struct point_update {
   std::vector<std::string> erased;           ///< names of vectors
   // Only in the native dialect:
   std::optional<std::string> payload;
-  std::optional<std::string> text;  ///< replaces content and vector
+  std::optional<std::string> text;  ///< replaces the content, and a vector that the collection has made
   std::optional<std::uint64_t> if_version;
   sparse_vector sparse;       ///< if given, it must be the stored one
   bool keep_content = false;  ///< the payload is metadata beside the stored text

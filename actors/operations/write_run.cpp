@@ -43,6 +43,7 @@ reply<void> write_run::pay_for_documents(std::span<const operation> next) {
 reply<write_outcome> write_run::commit(std::vector<operation> ops, entry_kind kind, std::string_view step) {
   auto command = step.empty() ? embeddings.command() : command_of(c, step);
   command->ops = std::move(ops);
+  if (reader) command->planned_for = reader->record().id;
   command->by_filter = kind == entry_kind::matches;
   if (kind == entry_kind::unkeyed && !command->replay_only) {
     command->request_key.clear();

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "base/error.hpp"
 #include "storage/log/operation.hpp"
 
 namespace waggle {
@@ -24,7 +25,15 @@ struct write_command {
   /// Called by the collection's actor once no later write can overtake this one. Not called for every write that fails.
   std::function<void()> on_proposed = nullptr;
   bool replay_only = false;  ///< only fetches the outcome of `request_key`; `ops` order its items, and are not logged
-  embedded_sizes embedded = {};  ///< metered when the write is applied
+  embedded_sizes embedded = {};    ///< metered when the write is applied
+  collection_id planned_for = {};  ///< NOT_READY if another collection has the name by now; 0: any will do
 };
+
+/// For a write that has not been proposed.
+inline failure collection_was_replaced() {
+  failure why(ec::not_ready, "The collection was replaced just now; nothing was written. Retry");
+  why.retry_after_seconds = 1;
+  return why;
+}
 
 }  // namespace waggle

@@ -158,6 +158,7 @@ struct spread_writer::part {
   shard_ops what;
   operation_items has;
   std::optional<result<shard_reply>> answer = {};
+  embedded_sizes embedded = {};  ///< that the shard meters
 
   bool is_due() const { return !answer || (*answer && (*answer)->wants); }
 };
@@ -165,8 +166,9 @@ struct spread_writer::part {
 spread_writer::spread_writer(node_services& node, ledger& book, shard_calls& calls, metric_registry& metrics)
     : node_(node), book_(book), calls_(calls), granted_(leases_that(metrics, "granted")), recalled_(leases_that(metrics, "recalled")) {}
 
-shard_call spread_writer::write_call(shard_call to, std::vector<operation> ops, const shard_terms& terms) {
+shard_call spread_writer::write_call(shard_call to, std::vector<operation> ops, const shard_terms& terms, embedded_sizes embedded) {
   log_entry entry;
+  entry.embedded = std::move(embedded);
   ops.insert(ops.begin(), encode_terms(terms));
   entry.parts.push_back({shard_id{}, std::move(ops)});
   to.body = encode_entry(entry);
@@ -317,7 +319,7 @@ spread_writer::reply<void> spread_writer::send(call_context& scope, const collec
       if (!one.is_due()) continue;
       const auto s = one.what.shard.value;
       asked.push_back(&one);
-      auto& call = calls.emplace_back(write_call(call_to(kind::write, to, s), one.what.ops, terms_of(node_, to, home.state.shards[s], limits)));
+      auto& call = calls.emplace_back(write_call(call_to(kind::write, to, s), one.what.ops, terms_of(node_, to, home.state.shards[s], limits), one.embedded));
       call.request_key = part_request_key(key, call.shard);
       call.fingerprint = command.fingerprint;
       call.copies = *copies;
@@ -376,9 +378,14 @@ spread_writer::reply<write_outcome> spread_writer::write(call_context& scope, co
     if (!skipped) co_return skipped.error();
   }
   std::vector<part> parts;
+  // No retry would pay for a write without a request id if this node died after the shards' commit, so they meter it.
+  auto embedded = in_entry_order(command->embedded, split.places);
+  const bool shards_meter = !keyed && !split.places.empty() && !embedded.empty();
   for (auto& one : split.parts) {
     operation_items has(one.ops);
-    parts.push_back({std::move(one), std::move(has)});
+    const auto end = embedded.begin() + static_cast<std::ptrdiff_t>(shards_meter ? std::min(has.ids.size(), embedded.size()) : 0);
+    parts.push_back({std::move(one), std::move(has), {}, {embedded.begin(), end}});
+    embedded.erase(embedded.begin(), end);
   }
   const auto sent = co_await send(scope, to, *command, std::move(*home), parts);
 
@@ -389,7 +396,7 @@ spread_writer::reply<write_outcome> spread_writer::write(call_context& scope, co
   bool in_doubt = false, has_items = true;
   for (auto& one : parts) {
     if (one.is_due()) one.answer = sent.error();
-    const auto& [what, has, answer] = one;
+    const auto& [what, has, answer, metered] = one;
     if (*answer && (*answer)->outcome.code == ec::ok) {
       told.lines.push_back({what.shard, (*answer)->account});
       add_outcome(all, (*answer)->outcome, keyed);
@@ -404,7 +411,7 @@ spread_writer::reply<write_outcome> spread_writer::write(call_context& scope, co
   }
   if (told.lines.empty() && applied.empty()) co_return in_doubt ? unconfirmed() : *refusal;
   if (!applied.empty()) align_with_shards(all, ids);
-  if (!refusal || !keyed) entry.embedded = without_failed(in_entry_order(command->embedded, split.places), all);
+  if (!refusal || !keyed) entry.embedded = without_failed(std::move(embedded), all);
   if (in_clients_order) restore_order(all, split.places);
   // Only what is whole is remembered: a repeated request goes on with the shards that have not done their part.
   if (refusal) entry.request = {};

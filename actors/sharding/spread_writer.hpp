@@ -27,7 +27,7 @@ class spread_writer {
   /// A step at home. A refusal is a failure.
   reply<write_outcome> take_step(tenant_id owner, spread_step step, std::int64_t until_us);
   /// Under a request key of its own, unless it gets another.
-  static shard_call write_call(shard_call to, std::vector<operation> ops, const shard_terms& terms);
+  static shard_call write_call(shard_call to, std::vector<operation> ops, const shard_terms& terms, embedded_sizes embedded = {});
 
  private:
   struct at_home;

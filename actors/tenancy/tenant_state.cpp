@@ -95,6 +95,8 @@ class tenant_state final : public tenant_actor::base,
             const auto found = find(m.name);
             if (found != by_name_.end() && found->first != m.name && deletes_collection(*m.command))
               p.deliver(result<write_outcome>(is_an_alias(m.name, found->first)));
+            else if (const auto id = m.command->planned_for; found != by_name_.end() && id.value != 0 && id != found->second.record->id)
+              p.deliver(result<write_outcome>(collection_was_replaced()));
             else if (found != by_name_.end() || m.command->request_key.empty())
               pass_on<write_outcome>(m.name, write_points{m.who, m.command}, p);
             else

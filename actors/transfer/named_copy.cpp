@@ -6,6 +6,7 @@
 #include "actors/runtime/jobs.hpp"
 #include "actors/transfer/long_steps.hpp"
 #include "storage/apply/records.hpp"
+#include "storage/apply/settings_changes.hpp"
 #include "storage/apply/vector_rules.hpp"
 #include "storage/backup/archive_writer.hpp"
 #include "storage/backup/tenant_view.hpp"
@@ -80,43 +81,11 @@ auto fixed_settings(const collection_config& config) {
                   config.graph_enabled, config.vectors.default_stored_as);
 }
 
-/// Declares the source's named vectors, in the place of any with another layout. Repairing the points replaces those.
-change_vectors_op declarations(const vector_schema& copy, const vector_schema& source) {
-  change_vectors_op change{source.named, {}, source.default_optional};
-  for (const auto& space : source.named)
-    if (const auto* known = copy.find(space.name); known != nullptr && known->layout != space.layout)
-      change.dropped.push_back(space.name);
-  return change;
-}
-
-std::vector<operation> settings_changes(const collection_record& copy, const collection_record& source) {
-  const auto &has = copy.config, &wants = source.config;
-  std::vector<operation> ops;
-  if (has.description != wants.description || has.replication_factor != wants.replication_factor)
-    ops.emplace_back(update_collection_op{wants.description, std::nullopt, wants.replication_factor});
-  if (has.hnsw != wants.hnsw) ops.emplace_back(set_index_op{wants.hnsw});
-  if (has.quantization != wants.quantization) ops.emplace_back(set_encoding_op{wants.quantization});
-  if (has.vectors != wants.vectors) ops.emplace_back(declarations(has.vectors, wants.vectors));
-  if (copy.notes != source.notes) ops.emplace_back(set_notes_op{source.notes, copy.notes});
-  if (copy.ttl_seconds != source.ttl_seconds) ops.emplace_back(set_ttl_op{source.ttl_seconds});
-  return ops;
-}
-
-/// Drops the named vectors that the source no longer declares.
-std::vector<operation> surplus_vectors(const vector_schema& copy, const vector_schema& source) {
-  change_vectors_op surplus;
-  for (const auto& space : copy.named)
-    if (source.find(space.name) == nullptr) surplus.dropped.push_back(space.name);
-  std::vector<operation> ops;
-  if (!surplus.dropped.empty()) ops.emplace_back(std::move(surplus));
-  return ops;
-}
-
 }  // namespace
 
 bool named_copy::can_become(const collection_record& source) const {
   auto config = copy_.config;
-  if (!change_schema(config.vectors, declarations(config.vectors, source.config.vectors))) return false;
+  if (!change_schema(config.vectors, vector_declarations(config.vectors, source.config.vectors))) return false;
   return !source.config.is_graph() && !copy_.spread && !copy_.task &&
          fixed_settings(config) == fixed_settings(source.config);
 }

@@ -111,7 +111,7 @@ result<void> embeddings::check_model(const std::string& provider, std::string_vi
   json_writer(details).begin_object().member("provider", provider).member("expected", model).member("actual", p.model).end_object();
   return failure(ec::unsupported_model,
                  "The collection was embedded with model '" + std::string(model) + "', but provider '" + provider + "' now has " +
-                     (p.model.empty() ? "no `model`" : "model '" + p.model + "'") + ", and vectors of two models cannot be compared. Restore the provider's model, or import the texts into a new collection",
+                     (p.model.empty() ? "no `model`" : "model '" + p.model + "'") + ", and vectors of two models cannot be compared. Restore the provider's model, or run `wagglectl collections reembed`",
                  std::move(details));
 }
 

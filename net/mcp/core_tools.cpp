@@ -4,6 +4,7 @@
 
 #include "actors/operations/point_reads.hpp"
 #include "actors/operations/searches.hpp"
+#include "actors/operations/vector_source.hpp"
 #include "base/time_slice.hpp"
 #include "net/mcp/tool_result.hpp"
 #include "net/mcp/tool_run.hpp"
@@ -35,7 +36,7 @@ void write_brief(json_writer& w, const collection_summary& one) {
   w.member("collection", config.name);
   if (!config.description.empty()) w.member("description", config.description);
   w.member("points", one.counters.points).member("dimension", config.dimension).key("model");
-  if (config.embedding_provider == "bm25") {
+  if (!ops::has_model(one.record)) {
     w.null();
   } else {
     w.value(config.embedding_provider);
@@ -68,7 +69,7 @@ tool_reply core_create_collection(tool_run& run) {
   if (!made) co_return made.error();
   result_writer out;
   write_brief(out.json(), *made);
-  if (made->record.config.embedding_provider == "bm25")
+  if (!ops::has_model(made->record))
     out.json().member("note", "Without a model, a search by text matches words, not meaning");
   co_return out.take();
 }

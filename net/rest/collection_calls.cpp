@@ -4,14 +4,29 @@
 
 #include "actors/operations/collections.hpp"
 #include "actors/operations/query_result.hpp"
+#include "actors/operations/vector_source.hpp"
 #include "base/limits.hpp"
 #include "net/rest/shapes.hpp"
+#include "storage/format_gate.hpp"
 #include "storage/index/product_codes.hpp"
 #include "storage/json/collection_request.hpp"
 #include "storage/text/analysis_settings.hpp"
 
 namespace waggle::rest {
 namespace {
+
+/// To name the provider `bm25` is to choose word hashes, unless the body repeats what a collection has shown.
+result<vector_origin> read_vector_source(json_members members) {
+  const auto stated = members["vector_source"], provider = members["embedding_provider"];
+  if (stated.missing())
+    return provider.is_string() && provider.as_string() == "bm25" ? vector_origin::word_hashes
+                                                                  : vector_origin::automatic;
+  const auto* name = std::ranges::find(vector_origin_names, stated.is_string() ? stated.as_string() : "");
+  if (name == vector_origin_names.end())
+    return failure::validation("vector_source",
+                               "must be automatic, word_hashes or client, or what the provider implies");
+  return static_cast<vector_origin>(name - vector_origin_names.begin());
+}
 
 result<ops::wanted_collection> read_wanted_collection(handler_context& c, json_members members,
                                                       std::string_view provider) {
@@ -21,14 +36,24 @@ result<ops::wanted_collection> read_wanted_collection(handler_context& c, json_m
     defaults.embedding_provider = provider;
     if (const auto own = c.db.providers().dimension(defaults.embedding_provider, defaults.dimension))
       defaults.dimension = static_cast<decltype(defaults.dimension)>(*own);
+    else if (provider == ops::no_provider)
+      defaults.dimension = 0;
   }
   auto config = read_config(members, defaults, [&c](std::string_view name) { return c.scope.bare_name(name); });
   if (!config) return config.error();
   ops::wanted_collection wanted{std::move(*config), {}, true};
   if (const auto analysis = members["text_analysis"]; !analysis.missing()) {
-    if (const auto valid = read_text_analysis(analysis); !valid) return valid.error();
+    const auto valid = read_text_analysis(analysis);
+    if (!valid) return valid.error();
+    if (valid->fields && !c.db.all_speak(format_gate::release_0_3))
+      return format_gate::not_finalized("text_analysis.fields");
     wanted.notes.text_analysis = analysis.to_text();
   }
+  const auto source = read_vector_source(members);
+  if (!source) return source.error();
+  const bool is_noted = *source == vector_origin::word_hashes || *source == vector_origin::client;
+  if (is_noted && wanted.config.embedding_provider == "bm25" && c.db.all_speak(format_gate::release_0_3))
+    wanted.notes.vector_source = name_of(*source);
   return wanted;
 }
 

@@ -69,7 +69,7 @@ answer update_collection(handler_context& c) {
   if (const auto name = fields.optional_text({"new_name", "name"}); name && c.scope.bare_name(*name) != config.name && *name != c.scope.path_value(0))
     fields.refuse(fields.used({"new_name", "name"}), "can't be changed here; use the rename route");
   if (const auto provider = fields.optional_text({"embedding_provider"}); provider && *provider != config.embedding_provider)
-    fields.refuse("embedding_provider", "can't be changed");
+    fields.refuse("embedding_provider", "can't be changed here; use the reembed route");
   if (const auto analysis = body->root()["text_analysis"]; !analysis.missing())
     if (!read_text_analysis(analysis) || complete_text_analysis(analysis) != (*reader)->schema()->analysis_settings())
       fields.refuse("text_analysis", "can't be changed here; use the reindex route");

@@ -6,6 +6,7 @@
 
 #include "actors/documents/documents.hpp"
 #include "actors/documents/embedding_jobs.hpp"
+#include "actors/documents/reembedding.hpp"
 #include "base/crypto.hpp"
 #include "base/limits.hpp"
 #include "base/text_out.hpp"
@@ -198,6 +199,27 @@ answer get_backlog(document_context& c) {
   co_return json_response(std::move(out));
 }
 
+answer reembed_collection(document_context& c) {
+  const auto body = body_json::parse(c);
+  if (!body) co_return body.error();
+  decoder d(body->root());
+  const auto provider = d.text({"embedding_provider"});
+  const auto cursor = d.optional_text({"cursor"}).value_or("");
+  if (d.failed()) co_return d.fault();
+  const auto& name = c.scope.path_value(0);
+  const auto progress = co_await documents::reembed(c, c.embedding, name, provider, cursor);
+  if (!progress) co_return progress.error();
+  std::string out;
+  json_writer w(out);
+  w.begin_object().member("collection", name).member("state", progress->is_complete ? "completed" : "running");
+  w.member("total", progress->total).member("copied", progress->copied);
+  w.member("chunks_to_embed", progress->chunks_to_embed);
+  if (!progress->is_complete) w.member("replacement", progress->replacement).member("cursor", progress->cursor);
+  if (!progress->stalled.empty()) w.member("stalled", progress->stalled);
+  w.end_object();
+  co_return json_response(std::move(out));
+}
+
 }  // namespace
 
 // clang-format off
@@ -211,6 +233,8 @@ constinit const route_group<document_context> document_routes = {
     {"GET", "/collections/{name}/documents/{id}", needs::read, "get_vector", get_document, "Get a document and its status, or wait until it is embedded", ""},
     {"DELETE", "/collections/{name}/documents/{id}", needs::erase, "delete_vector", delete_document, "Delete a document", ""},
     {"GET", "/collections/{name}/backlog", needs::read, "get_collection_info", get_backlog, "Show what waits for the model, or wait until nothing does", ""},
+    {"POST", "/collections/{name}/reembed", needs::manage, "reindex_collection", reembed_collection, "Change a collection's embedding model; repeat it until it is completed",
+     R"({"embedding_provider":"none"})"},
 };
 // clang-format on
 

@@ -45,6 +45,10 @@ inline std::vector<route_schema> with_document_routes(std::span<const route_sche
        "default_chunk_size: integer, default_chunk_overlap: integer}",
        "", ""},
       {"GET /collections/{name}/backlog", "Backlog", "", "wait_ms?: integer, until_chunks?: integer"},
+      {"POST /collections/{name}/reembed",
+       R"({collection: string, state: "running" | "completed", total: integer, copied: integer, )"
+       "chunks_to_embed: integer, replacement?: string, cursor?: string, stalled?: string}",
+       "only {embedding_provider: string, cursor?: string}", ""},
   };
   std::vector<route_schema> all(others.begin(), others.end());
   all.insert(std::ranges::find(all, std::string_view("GET /collections/{name}/vectors"), &route_schema::route), own);

@@ -23,16 +23,16 @@ constexpr named_schema named[] = {
     {"Upgrade", "{state: \"finalized\" | \"pending\" | \"mixed\", held: boolean, active_protocol: integer, node_protocol: integer, rollback_to: string | null, finalize_at: string | null, older_nodes: [string]}"},
     // collections
     {"Collection", "{name: string, full_name: string, collection_id: string, owner_id: string | null, dimension: integer, metric: string, similarity_metric: string,"
-     " description: string, embedding_provider: string, provider_model?: string, text_analysis: TextAnalysis, vector_count: integer, document_count: integer, size_bytes: integer, size: CollectionSize, quantization: {enabled: boolean, type: string, bits: integer},"
+     " description: string, embedding_provider: string, provider_model?: string, vector_source?: string, text_analysis: TextAnalysis, vector_count: integer, document_count: integer, size_bytes: integer, size: CollectionSize, quantization: {enabled: boolean, type: string, bits: integer},"
      " normalization: {enabled: boolean, level: string}, hnsw: Hnsw, indexing_status: IndexingStatus, status: \"ready\" | \"indexing\" | \"degraded\","
      " replication_factor: integer, write_consistency_factor: integer, created_at: string, updated_at: string,"
      " named_vectors?: object, datatype?: string, optional_vector?: boolean}"},
     {"CollectionSize", "{total: string, total_bytes: integer, index: string, index_bytes: integer, payload: string, payload_bytes: integer}"},
     {"Hnsw", "{m?: integer, ef_construction|ef_construct?: integer, ef_search?: integer}"},
-    {"TextAnalysis", "{language?: string, tokenizer?: \"standard\" | \"code\" | \"basic\", accent_folding?: boolean, stop_words?: boolean | [string]}"},
+    {"TextAnalysis", "{language?: string, tokenizer?: \"standard\" | \"code\" | \"basic\", accent_folding?: boolean, stop_words?: boolean | [string], fields?: object}"},
     {"IndexingStatus", "{status: string, progress: number, total_documents: integer, processed_documents: integer, errors: integer, start_time: string | null, end_time: string | null}"},
     {"NewCollection", "{name: string, dimension|size?: integer, metric|similarity_metric|distance?: \"cosine\" | \"euclidean\" | \"dot\" | \"manhattan\", description?: string, embedding_provider?: string,"
-     " text_analysis?: TextAnalysis, named_vectors?: object, datatype?: \"float32\" | \"float16\" | \"uint8\", optional_vector?: boolean,"
+     " vector_source?: string, text_analysis?: TextAnalysis, named_vectors?: object, datatype?: \"float32\" | \"float16\" | \"uint8\", optional_vector?: boolean,"
      " hnsw|hnsw_config?: Hnsw, config?: VectorSpace, vectors?: VectorSpace, graph?: {enabled?: boolean},"
      " quantization?: {type: \"none\" | \"sq8\" | \"pq\" | \"binary\"}, sharding?: {shard_count: integer}, replication_factor?: integer, write_consistency_factor?: integer}"},
     {"VectorSpace", "{dimension|size?: integer, metric|similarity_metric|distance?: string | integer}"},

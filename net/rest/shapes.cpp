@@ -4,6 +4,7 @@
 #include <limits>
 
 #include "actors/operations/collections.hpp"
+#include "actors/operations/vector_source.hpp"
 #include "base/time_slice.hpp"
 #include "net/rest/collection_calls.hpp"
 #include "storage/index/encoding.hpp"
@@ -59,6 +60,7 @@ void write_collection_members(json_writer& w, const collection_summary& c) {
   w.member("description", config.description);
   w.member("embedding_provider", config.embedding_provider);
   if (const auto model = ops::embedding_model_of(c.record); !model.empty()) w.member("provider_model", model);
+  w.member("vector_source", name_of(ops::known_vector_source(c.record)));
   w.member_raw("text_analysis", c.record.schema()->analysis_settings());
   w.member("vector_count", c.counters.points);
   w.member("document_count", c.counters.documents);

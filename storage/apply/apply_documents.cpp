@@ -40,10 +40,11 @@ bool stays_within_document(const document_op& op) {
          std::ranges::all_of(op.chunks, [&is_own](const point& p) { return is_own(p.id.str()) && p.named.empty(); });
 }
 
-bool fits_dimension(const document_op& op, std::uint32_t dimension) {
-  return dimension != 0 && std::ranges::all_of(op.chunks, [dimension](const point& p) {
-           return p.vector.size() == dimension || (p.vector.empty() && is_staged(p.expires_ms));
-         });
+bool fits_dimension(const document_op& op, const collection_config& config) {
+  return std::ranges::all_of(op.chunks, [&config](const point& p) {
+    if (!p.vector.empty()) return p.vector.size() == config.dimension;
+    return is_staged(p.expires_ms) ? config.dimension != 0 : config.may_lack_default_vector();
+  });
 }
 
 /// Adds what `added` and `removed` come to.
@@ -60,7 +61,7 @@ result<void> write_document(shard_writer& writer, const document_op& op, write_o
     end_slice_if_over();
   }
   for (auto chunk : op.chunks) {
-    if (chunk.vector.empty()) {
+    if (chunk.vector.empty() && is_staged(chunk.expires_ms)) {
       chunk.vector.resize(writer.collection().config.dimension);
       chunk.vector.front() = 1;  // a cosine collection has no vector of zeros
     }
@@ -84,7 +85,7 @@ result<void> state_machine::runner::operator()(const document_op& op) {
   item_outcome item;
   if (*versions != op.read_versions) {
     item.code = ec::precondition_failed;
-  } else if (!fits_dimension(op, collection_->config.dimension)) {
+  } else if (!fits_dimension(op, collection_->config)) {
     item.code = ec::dimension_mismatch;
   } else {
     if (auto written = write_document(**writer, op, out_); !written) return written;

@@ -6,6 +6,7 @@
 #include "base/limits.hpp"
 #include "storage/apply/account.hpp"
 #include "storage/apply/annex.hpp"
+#include "storage/apply/embedding_usage.hpp"
 #include "storage/apply/runner.hpp"
 #include "storage/apply/shard_history.hpp"
 #include "storage/apply/snapshot_handover.hpp"
@@ -184,6 +185,8 @@ void state_machine::runner::settle_shards(const spread_step& step, spread_state&
     if (const auto before = shard.told; told.position > before.position) {
       add_difference(before.counters.points, told.counters.points, before.points_inserted, told.points_inserted, out_.inserted, out_.deleted);
       add_difference(before.bytes, told.bytes, before.bytes_added, told.bytes_added, out_.bytes_added, out_.bytes_freed);
+      told_models_.embedded_texts += told.embedded_texts - std::min(told.embedded_texts, before.embedded_texts);
+      told_models_.embedded_bytes += told.embedded_bytes - std::min(told.embedded_bytes, before.embedded_bytes);
       keep_shard_report(tx_.history, state, id, told);
       mirror(state, id, told);
     }
@@ -342,6 +345,9 @@ result<void> state_machine::runner::count_for_shard() {
   account.bytes += out_.bytes_added - out_.bytes_freed;
   account.points_inserted += out_.inserted;
   account.bytes_added += out_.bytes_added;
+  const auto embedded = embedding_usage(without_failed(entry_.embedded, out_));
+  account.embedded_texts += embedded.embedded_texts;
+  account.embedded_bytes += embedded.embedded_bytes;
   account.revision = std::max(account.revision, terms_.revision);
   account.void_upto = std::max(account.void_upto, terms_.void_upto);
   const auto now = account.held(), grown = now.beyond(before);

@@ -50,7 +50,8 @@ void state_machine::runner::settle(bool catalog) {
   account.total.vectors_deleted += out_.deleted;
   account.total.storage_added += out_.bytes_added;
   account.total.storage_freed += out_.bytes_freed;
-  account.total.models += embedding_usage(without_failed(entry_.embedded, out_));
+  if (!is_annex(entry_.owner)) account.total.models += embedding_usage(without_failed(entry_.embedded, out_));
+  account.total.models += told_models_;
   // What is kept of the past is known by its position.
   if (!(account.total == before) || catalog || !tx_.history.empty()) {
     ++account.position;

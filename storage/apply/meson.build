@@ -10,8 +10,8 @@ apply_lib = static_library('waggle_apply',
     'apply_records.cpp', 'apply_residence.cpp', 'apply_snapshots.cpp', 'apply_spread.cpp', 'apply_usage.cpp', 'shard_writer.cpp', 'vector_rules.cpp',
     'apply_damage.cpp', 'spread.cpp', 'state_machine.cpp', 'change_trim.cpp', 'transaction.cpp', 'write_overlay.cpp']),
   custom_target(kwargs: core_unit, output: 'shard_history.unity.cpp', input: [
-    'apply_documents.cpp', 'apply_shard_history.cpp', 'shard_history.cpp', 'snapshot_handover.cpp',
-    'staged_chunks.cpp']),
+    'apply_documents.cpp', 'apply_replacement.cpp', 'apply_shard_history.cpp', 'settings_changes.cpp',
+    'shard_history.cpp', 'snapshot_handover.cpp', 'staged_chunks.cpp']),
   custom_target(kwargs: core_unit, output: 'stores.unity.cpp', input: [
     'account.cpp', 'collection_store.cpp', 'graph_header.cpp', 'group_scan.cpp', 'history.cpp', 'history_reader.cpp', 'home_group.cpp',
     'keyspace.cpp', 'layout.cpp', 'layout_convert.cpp', 'parents.cpp', 'reported.cpp', 'residence.cpp', 'stored_point.cpp',

@@ -50,6 +50,8 @@ class state_machine::runner {
   result<void> operator()(const snapshot_indexes_op& op);
   // Documents: apply_documents.cpp.
   result<void> operator()(const document_op& op);
+  // apply_replacement.cpp.
+  result<void> operator()(const replace_collection_op& op);
   // Snapshots in steps: apply_snapshots.cpp.
   result<void> operator()(const snapshot_task_op& op);
   result<void> operator()(const delete_snapshot_op& op);
@@ -161,6 +163,7 @@ class state_machine::runner {
   result<void> kept_;      ///< whether what was could be read
   bool took_place_ = false;  ///< the entry's collection, which was aside: it takes no name from others
   bool is_told_ = false;     ///< the outcome is of what shards have done, and nothing to refuse
+  model_usage told_models_;  ///< what shards have had embedded since they last told
   bool commits_graph_ = false;
   graph_size graph_before_;  ///< set by whatever may make the graph grow
   shard_terms terms_;

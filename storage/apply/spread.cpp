@@ -15,6 +15,7 @@ namespace {
 constexpr std::uint8_t version = 1, resharding_step_version = 2, resharded_state_version = 2, recovery_step_version = 3;
 /// An embedded account has no version byte, so this bit of its position announces the fields of the history.
 constexpr std::uint64_t account_with_history = std::uint64_t{1} << 63;
+constexpr std::uint64_t account_with_embeddings = std::uint64_t{1} << 62;
 
 /// `write(w, out)` behind the version.
 template <class Write>
@@ -73,12 +74,14 @@ tenant_id annex_of(const tenant_id& owner, group_id group, std::uint32_t groups)
 
 void write_account(byte_writer& w, const shard_account& a) {
   const auto& c = a.counters;
-  for (const auto n : {a.position | (a.keeps_history ? account_with_history : 0), c.last_seq.value, c.points, c.documents, c.bytes, c.payload_bytes, c.expiring, a.bytes, a.points_inserted,
+  for (const auto n : {a.position | (a.keeps_history ? account_with_history : 0) | (a.embedded_texts != 0 ? account_with_embeddings : 0), c.last_seq.value, c.points, c.documents, c.bytes, c.payload_bytes, c.expiring, a.bytes, a.points_inserted,
                        a.bytes_added, a.revision, a.void_upto})
     w.varint(n);
   w.fixed(a.founded_ms);
   if (a.keeps_history)
     for (const auto n : {a.history_floor.value, a.history_bytes}) w.varint(n);
+  if (a.embedded_texts != 0)
+    for (const auto n : {a.embedded_texts, a.embedded_bytes}) w.varint(n);
 }
 
 shard_account read_account(byte_reader& r) {
@@ -89,9 +92,12 @@ shard_account read_account(byte_reader& r) {
     *n = r.varint();
   a.founded_ms = r.fixed<std::int64_t>();
   a.keeps_history = (a.position & account_with_history) != 0;
-  a.position &= ~account_with_history;
+  const bool has_embeddings = (a.position & account_with_embeddings) != 0;
+  a.position &= ~(account_with_history | account_with_embeddings);
   if (a.keeps_history)
     for (auto* n : {&a.history_floor.value, &a.history_bytes}) *n = r.varint();
+  if (has_embeddings)
+    for (auto* n : {&a.embedded_texts, &a.embedded_bytes}) *n = r.varint();
   return a;
 }
 

@@ -28,6 +28,7 @@ struct shard_account {
   bool keeps_history = false;
   seq_no history_floor = {};        ///< the oldest version at which it can be read
   std::uint64_t history_bytes = 0;  ///< ever kept
+  std::uint64_t embedded_texts = 0, embedded_bytes = 0;  ///< ever, by writes without a request id
 
   bool is_recoverable() const { return keeps_history && history_floor <= counters.last_seq; }
   holding held() const { return {counters.points, bytes}; }

@@ -257,6 +257,7 @@ std::string export_folder::manifest(std::int64_t now_ms) const {
     rest::write_vector_schema(w, config);
     if (const notes_document notes(record.notes); notes["text_analysis"].is_object())
       w.member_raw("text_analysis", notes["text_analysis"].to_text());
+    if (const notes_document notes(record.notes); notes["vector_source"].is_string()) w.member("vector_source", notes["vector_source"].as_string());
     w.member("embedding_provider", config.embedding_provider).member("aliases", record.aliases).member("files", files).end_object();
   }
   w.end_array().key("files").begin_array();

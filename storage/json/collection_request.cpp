@@ -19,7 +19,9 @@ result<void> read_vector_space(json_members object, bool sdk_config, default_spa
   decoder fields(object);
   if (const auto given = fields.member({"dimension", "size"}); given.present()) {
     std::uint64_t dimension = 0;
-    if (!given.get_uint64(dimension) || (dimension < 1 && !sdk_config && object["named_vectors"].missing()) || dimension > limits::dimension_max)
+    const auto provider = object["embedding_provider"];
+    const bool may_be_zero = sdk_config || !object["named_vectors"].missing() || (provider.is_string() && provider.as_string() == "none");
+    if (!given.get_uint64(dimension) || (dimension < 1 && !may_be_zero) || dimension > limits::dimension_max)
       return failure(ec::invalid_dimension, "dimension must be an integer between 1 and 65536");
     if (dimension != 0 && std::exchange(space.dimension, dimension).value_or(dimension) != dimension)
       return failure::validation("dimension", "is given twice with different values; send one of them");

@@ -200,6 +200,7 @@ struct op_writer {
     put(w, op.values);
   }
   void operator()(const document_op& op) { put_document(w, op); }
+  void operator()(const replace_collection_op& op) { w.text(op.name); }
   void operator()(const spread_op& op) { w.text(op.step); }
   void operator()(const shard_terms_op& op) { w.text(op.terms); }
 };
@@ -363,6 +364,7 @@ operation get_operation(byte_reader& r, std::uint8_t version) {
     case 39: return get_precondition(r);
     case 40: return import_snapshot_op{std::string(r.text()), std::string(r.text()), get_strings(r), get_strings(r)};
     case 41: return get_document(r);
+    case 42: return replace_collection_op{std::string(r.text())};
     default: r.fail(); return delete_collection_op{};
   }
 }

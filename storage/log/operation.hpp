@@ -35,6 +35,10 @@ struct delete_collection_op {
 struct rename_collection_op {
   std::string new_name;
 };
+/// The entry's collection takes the name, aliases and UUID of another one, which is deleted. CONFLICT during a task.
+struct replace_collection_op {
+  std::string name;
+};
 /// Inserts, or overwrites what has the same id.
 struct upsert_points_op {
   std::vector<point> points;
@@ -197,7 +201,8 @@ struct operation : std::variant<create_collection_op, update_collection_op, dele
                                set_notes_op, change_aliases_op, set_ttl_op, set_expiry_op, set_index_op,
                                delete_unchanged_op, hold_backups_op, build_aside_op, take_place_op, set_encoding_op, carry_graph_op,
                                spread_op, shard_terms_op, snapshot_indexes_op, snapshot_task_op, delete_snapshot_op, trim_changes_op,
-                               filter_write_op, change_vectors_op, commit_graph_op, precondition_op, import_snapshot_op, document_op> {
+                               filter_write_op, change_vectors_op, commit_graph_op, precondition_op, import_snapshot_op, document_op,
+                               replace_collection_op> {
   using variant::variant;
 };
 

@@ -25,6 +25,10 @@ collection_schema::collection_schema(std::string_view notes) {
   const auto roles = stored["embedding_roles"];
   roles_ = {prefix_in(roles["query_prefix"]), prefix_in(roles["document_prefix"]), roles["members"].is_bool()};
   stages_documents_ = stored["documents"].is_bool();
+  is_replacement_ = stored["replacement"].is_bool();
+  const auto source = stored["vector_source"];
+  for (const auto known : {vector_origin::word_hashes, vector_origin::client})
+    if (source.is_string() && source.as_string() == name_of(known)) noted_source_ = known;
 
   json_value valid_analysis;
   if (const auto settings = stored["text_analysis"]; !settings.missing())

@@ -1,6 +1,7 @@
 #pragma once
 // What a collection's notes mean for requests and shards (ADR 0107). `collection_reader::schema` parses it once per
 // change of the catalog. It holds no metadata. Immutable; any thread.
+#include <array>
 #include <memory>
 #include <optional>
 #include <string>
@@ -14,6 +15,20 @@
 #include "storage/text/analysis.hpp"
 
 namespace waggle {
+
+/// Where a collection's default vectors come from (ADR 0117).
+enum class vector_origin : std::uint8_t {
+  automatic,  ///< it has no model, and its first vectors decide
+  model,
+  word_hashes,  ///< of the provider `bm25`
+  client,
+  none,  ///< it has no default vector
+};
+inline constexpr std::array<std::string_view, 5> vector_origin_names{"automatic", "model", "word_hashes", "client",
+                                                                     "none"};
+constexpr std::string_view name_of(vector_origin source) {
+  return vector_origin_names[static_cast<std::size_t>(source)];
+}
 
 class collection_schema {
  public:
@@ -29,6 +44,10 @@ class collection_schema {
   const embedding_roles& roles() const { return roles_; }
   /// It has had a document that waited for the model, so it may have staged chunks.
   bool stages_documents() const { return stages_documents_; }
+  /// `word_hashes`, `client` or `automatic`. The others follow from the configuration.
+  vector_origin noted_source() const { return noted_source_; }
+  /// It is being filled to replace another collection (ADR 0118).
+  bool is_replacement() const { return is_replacement_; }
   const text_analysis& analysis() const { return analysis_; }
   /// The settings of `analysis` as JSON, with every member.
   const std::string& analysis_settings() const { return analysis_settings_; }
@@ -44,7 +63,8 @@ class collection_schema {
  private:
   filter_context native_, qdrant_, qdrant_0_2_;
   std::vector<declared_index> declared_;
-  bool vector_deleted_ = false, stages_documents_ = false;
+  bool vector_deleted_ = false, stages_documents_ = false, is_replacement_ = false;
+  vector_origin noted_source_ = vector_origin::automatic;
   embedding_roles roles_;
   std::string embedding_model_, analysis_settings_;
   text_analysis analysis_;

@@ -78,6 +78,8 @@ std::size_t schema_bytes(const collection_schema& schema) {
              option_growth * index->schema.size();
   if (const auto& words = schema.analysis().stop_words)
     for (const auto& word : *words) bytes += sizeof(std::string) + word.size();
+  if (const auto& fields = schema.analysis().fields)
+    for (const auto& field : *fields) bytes += sizeof(text_field) + field.key.size();
   if (const auto* strict = schema.strict())
     bytes += sizeof(strict_limits) + bytes_by_vector(strict->multivector_lengths) +
              bytes_by_vector(strict->sparse_lengths) + bytes_by_vector(strict->named_graphs);

@@ -19,7 +19,7 @@
 #include "storage/segment/row_checksums.hpp"
 #include "storage/segment/segment_reads.hpp"
 #include "storage/vector_codec.hpp"
-#include "storage/payload/payload.hpp"
+#include "storage/segment/searched_text.hpp"
 #include "storage/segment/saved_calibration.hpp"
 #include "storage/text/word_lists.hpp"
 
@@ -220,8 +220,7 @@ class segment_checker {
   /// Of a file that was written before they were kept.
   word_lists::ptr read_words() const {
     return word_lists::later(s_.text_->rows(), [s = &s_](std::uint32_t row) -> std::optional<std::string> {
-      auto content = text_content(s->row(row).payload);
-      return content ? std::move(*content) : std::nullopt;
+      return searched_text(s->row(row).payload, s->text_->analysis());
     });
   }
 

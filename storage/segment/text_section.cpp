@@ -4,7 +4,7 @@
 
 #include "base/time_slice.hpp"
 #include "storage/index/graph_view.hpp"
-#include "storage/payload/payload.hpp"
+#include "storage/segment/searched_text.hpp"
 #include "storage/segment/segment_writer.hpp"
 #include "storage/text/word_lists.hpp"
 
@@ -20,10 +20,10 @@ class text_merger {
       if (cancel_) return;
       end_slice_if_over();
       const auto row = next_row_++;
-      const auto content = text_content(picked.source->row(picked.number).payload);
-      if (!content || !*content) continue;
+      const auto content = searched_text(picked.source->row(picked.number).payload, analysis_);
+      if (!content) continue;
       const auto keep = [&](std::string_view word, std::uint64_t) { words_.add(row, word); };
-      const auto document = analyze_document(**content, keep, analysis_);
+      const auto document = analyze_document(*content, keep, analysis_);
       if (document.terms.empty()) continue;
       terms_.add(row, document);
       any_ = true;

@@ -4,7 +4,7 @@
 #include <cassert>
 #include <utility>
 
-#include "storage/payload/payload.hpp"
+#include "storage/segment/searched_text.hpp"
 #include "storage/text/document_indexing.hpp"
 
 namespace waggle {
@@ -147,7 +147,7 @@ void mutable_segment::append(waggle::row&& r, std::span<const declared_index> in
   e.integer_id = r.data.id.integer();
   e.payload = texts_.store(r.data.payload, segment_payload_padding);
   e.sparse = std::move(r.data.sparse);
-  if (const auto content = text_content(e.payload); content && *content) e.terms = index_document(**content, analysis_, number, lists_.words, lists_.as_written);
+  if (const auto content = searched_text(e.payload, analysis_)) e.terms = index_document(*content, analysis_, number, lists_.words, lists_.as_written);
   for (std::size_t n = 0; n < e.sparse.indices.size(); ++n)
     lists_.sparse.add(e.sparse.indices[n], number, e.sparse.values[n]);
 

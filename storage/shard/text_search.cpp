@@ -14,6 +14,7 @@
 #include "storage/shard/stored_vectors.hpp"
 #include "storage/text/bm25.hpp"
 #include "storage/text/phrases.hpp"
+#include "storage/text/text_fields.hpp"
 
 namespace waggle {
 namespace {
@@ -50,6 +51,7 @@ class text_part {
   bool has_phrases(const phrase_matcher& phrases, std::uint32_t row) const {
     work_limit::check();
     count_payloads_parsed(1);
+    if (const auto& fields = part_.rows().analysis()->fields) return phrases.matches_any(field_texts(part_.rows().row(row).payload, *fields));
     const auto content = text_content(part_.rows().row(row).payload);
     return content && *content && phrases.matches(**content);
   }

@@ -18,6 +18,13 @@ enum class text_tokenizer : std::uint8_t {
   code,      ///< also the parts of identifiers in queries, and parts at digits
 };
 
+/// A payload member whose words are indexed. They count `weight` times.
+struct text_field {
+  std::string key;
+  std::uint8_t weight = 1;
+  auto operator<=>(const text_field&) const = default;
+};
+
 /// Default-constructed, it is the analysis of collections that have no settings.
 struct text_analysis {
   text_tokenizer tokenizer = text_tokenizer::basic;
@@ -25,10 +32,13 @@ struct text_analysis {
   std::string language = "english";
   /// Sorted, as `scan_normalized_words` gives them; may be null. Only queries drop them, because phrases need them.
   std::shared_ptr<const std::vector<std::string>> stop_words = nullptr;
+  /// Sorted. Null stands for `content` alone.
+  std::shared_ptr<const std::vector<text_field>> fields = nullptr;
 
   /// Whether an index that was built with `other` serves this analysis.
   bool indexes_like(const text_analysis& other) const {
-    return tokenizer == other.tokenizer && accent_folding == other.accent_folding && language == other.language;
+    return tokenizer == other.tokenizer && accent_folding == other.accent_folding && language == other.language &&
+           (fields == other.fields || (fields && other.fields && *fields == *other.fields));
   }
 };
 

@@ -6,6 +6,7 @@
 
 #include "base/text_out.hpp"
 #include "storage/text/stopwords.hpp"
+#include "storage/text/text_fields.hpp"
 
 namespace waggle {
 namespace {
@@ -53,15 +54,35 @@ result<void> read_stop_words(const json_value& setting, text_analysis& analysis)
   return {};
 }
 
+result<void> read_text_fields(const json_value& setting, text_analysis& analysis) {
+  if (setting.missing()) return {};
+  const auto invalid =
+      invalid_setting("fields", R"(must give payload keys whole weights from 1 that add up to at most 32, )"
+                                R"(such as {"title": 3, "content": 1})");
+  if (!setting.is_object()) return invalid;
+  std::vector<text_field> fields;
+  for (const auto member : setting.as_object()) {
+    std::uint64_t weight = 0;
+    if (!json_value(member.value).get_uint64(weight) || weight > UINT8_MAX) return invalid;
+    fields.push_back({std::string(member.key), static_cast<std::uint8_t>(weight)});
+  }
+  std::ranges::sort(fields);
+  if (!are_valid_text_fields(fields)) return invalid;
+  if (fields != std::vector<text_field>{{"content", 1}})
+    analysis.fields = std::make_shared<const std::vector<text_field>>(std::move(fields));
+  return {};
+}
+
 }  // namespace
 
 result<text_analysis> read_text_analysis(const json_value& settings) {
   if (!settings.is_object())
     return failure::validation("text_analysis", R"(must be an object, such as {"language": "german"})");
-  constexpr std::array<std::string_view, 4> known{"language", "tokenizer", "accent_folding", "stop_words"};
+  constexpr std::array<std::string_view, 5> known{"language", "tokenizer", "accent_folding", "stop_words", "fields"};
   for (const auto member : settings.as_object())
     if (std::ranges::find(known, member.key) == known.end())
-      return failure::validation("text_analysis", "takes only language, tokenizer, accent_folding and stop_words");
+      return failure::validation("text_analysis",
+                                 "takes only language, tokenizer, accent_folding, stop_words and fields");
   text_analysis analysis;
   analysis.language = setting_text(settings["language"], "english");
   if (std::ranges::count(text_languages(), analysis.language) == 0) {
@@ -76,6 +97,7 @@ result<text_analysis> read_text_analysis(const json_value& settings) {
   if (!folding.missing() && !folding.is_bool()) return invalid_setting("accent_folding", "must be true or false");
   analysis.accent_folding = folding.missing() || folding.as_bool();
   if (const auto read = read_stop_words(settings["stop_words"], analysis); !read) return read.error();
+  if (const auto read = read_text_fields(settings["fields"], analysis); !read) return read.error();
   return analysis;
 }
 
@@ -87,7 +109,9 @@ std::string complete_text_analysis(const json_value& settings) {
   w.begin_object().member("language", setting_text(settings["language"], "english"));
   w.member("tokenizer", setting_text(settings["tokenizer"], given ? "standard" : "basic"));
   w.member("accent_folding", folding.is_bool() ? folding.as_bool() : given);
-  w.member_raw("stop_words", stop_words.missing() ? "false" : stop_words.to_text()).end_object();
+  w.member_raw("stop_words", stop_words.missing() ? "false" : stop_words.to_text());
+  if (const auto fields = settings["fields"]; !fields.missing()) w.member_raw("fields", fields.to_text());
+  w.end_object();
   return out;
 }
 

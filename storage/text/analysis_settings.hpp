@@ -13,7 +13,7 @@ namespace waggle {
 /// Omitted members take the defaults of a new collection. These are stored as omitted, so they can never change.
 /// VALIDATION_ERROR names the member.
 result<text_analysis> read_text_analysis(const json_value& settings);
-/// Valid settings with every member. Missing ones are those of a collection that has none.
+/// Valid settings with every member but absent `fields`. Missing ones are those of a collection that has none.
 std::string complete_text_analysis(const json_value& settings);
 
 }  // namespace waggle

@@ -16,7 +16,8 @@ struct text_line {
 };
 
 text_line line_at(std::string_view document, std::size_t begin) {
-  const auto end = std::min(document.find_first_of("\n\f", begin), document.size());
+  auto end = std::min(document.find_first_of("\n\r\f", begin), document.size());
+  if (document.substr(end).starts_with("\r\n")) ++end;
   auto text = document.substr(begin, end - begin);
   text = text.substr(0, text.find_last_not_of(white_space) + 1);
   return {text, std::min(end + 1, document.size()), end < document.size() && document[end] == '\f'};

@@ -8,7 +8,7 @@ text_lib = static_library('waggle_text', stopword_lists,
     'embedding.cpp', 'icu_words.cpp', 'phrases.cpp', 'postings.cpp', 'sealed_scorer.cpp', 'sparse_lists.cpp',
     'field_analyzer.cpp', 'stemmer.cpp', 'stopwords.cpp', 'token_steps.cpp', 'word_lists.cpp']),
   custom_target(kwargs: core_unit, output: 'documents.unity.cpp', input: [
-    'document_chunks.cpp', 'document_sections.cpp', 'inline_data.cpp', 'token_estimate.cpp']),
+    'document_chunks.cpp', 'document_sections.cpp', 'inline_data.cpp', 'text_fields.cpp', 'token_estimate.cpp']),
   'candidate_scorer.cpp',
   dependencies: [icu_dep, stemmer_dep, base_dep], include_directories: root_inc)
 text_dep = declare_dependency(link_with: text_lib, dependencies: [icu_dep, stemmer_dep, base_dep])

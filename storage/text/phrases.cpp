@@ -112,6 +112,20 @@ std::size_t phrase_matcher::phrase::next(std::size_t matched, std::string_view w
 
 bool phrase_matcher::matches(std::string_view text) const {
   std::vector<std::size_t> matched(phrases_.size());
+  return scan(text, matched);
+}
+
+bool phrase_matcher::matches_any(std::span<const std::string> texts) const {
+  std::vector<std::size_t> matched(phrases_.size());
+  for (const auto& text : texts) {
+    if (scan(text, matched)) return true;
+    for (std::size_t i = 0; i < matched.size(); ++i)
+      if (matched[i] != phrases_[i].words.size()) matched[i] = 0;
+  }
+  return empty();
+}
+
+bool phrase_matcher::scan(std::string_view text, std::vector<std::size_t>& matched) const {
   auto see = [&](std::string_view word) {
     for (std::size_t i = 0; i < matched.size(); ++i)
       if (matched[i] != phrases_[i].words.size()) matched[i] = phrases_[i].next(matched[i], word);

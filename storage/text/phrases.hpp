@@ -38,6 +38,8 @@ class phrase_matcher {
   bool empty() const { return phrases_.empty(); }
   /// Whether all of them are in the text.
   bool matches(std::string_view text) const;
+  /// Whether each is in one of the texts.
+  bool matches_any(std::span<const std::string> texts) const;
 
  private:
   struct phrase {
@@ -45,6 +47,8 @@ class phrase_matcher {
     std::vector<std::size_t> borders;  ///< for each word: how many of the first words end there, too
     std::size_t next(std::size_t matched, std::string_view word) const;
   };
+  /// Goes on with the phrases of which not all words are `matched`. True if none is left.
+  bool scan(std::string_view text, std::vector<std::size_t>& matched) const;
   text_analysis analysis_;
   std::vector<phrase> phrases_;
 };

@@ -5,13 +5,14 @@
 #include <limits>
 
 #include "base/codec.hpp"
+#include "storage/text/text_fields.hpp"
 #include "storage/text/word_lists.hpp"
 
 namespace waggle {
 namespace {
 
 constexpr std::uint64_t postings_magic = 0x010054534F504757ull;  // "WGPOST\0\1" in memory
-constexpr std::uint32_t without_words = 1, with_words = 2, with_analysis = 3;
+constexpr std::uint32_t without_words = 1, with_words = 2, with_analysis = 3, with_fields = 4;
 constexpr std::size_t header_bytes = 32;
 constexpr std::uint64_t row_limit = std::numeric_limits<std::uint32_t>::max();
 
@@ -19,6 +20,13 @@ bool read_analysis(byte_reader& in, text_analysis& out) {
   const auto tokenizer = in.fixed<std::uint8_t>(), folding = in.fixed<std::uint8_t>();
   out = {static_cast<text_tokenizer>(tokenizer), folding != 0, std::string(in.text())};
   return in.ok() && out.tokenizer <= text_tokenizer::code && folding <= 1 && std::ranges::count(text_languages(), out.language) != 0;
+}
+
+bool read_fields(byte_reader& in, text_analysis& out) {
+  std::vector<text_field> fields(in.fixed<std::uint8_t>());
+  for (auto& field : fields) field = {std::string(in.text()), in.fixed<std::uint8_t>()};
+  out.fields = std::make_shared<const std::vector<text_field>>(std::move(fields));
+  return in.ok() && are_valid_text_fields(*out.fields);
 }
 
 }  // namespace
@@ -74,7 +82,7 @@ postings_data postings_builder::finish(std::string_view words, const text_analys
   byte_writer out(data.bytes);
   out.fixed(postings_magic);
   const bool names_analysis = !analysis.indexes_like({});
-  out.fixed(names_analysis ? with_analysis : words.empty() ? without_words : with_words);
+  out.fixed(analysis.fields ? with_fields : names_analysis ? with_analysis : words.empty() ? without_words : with_words);
   out.fixed(static_cast<std::uint32_t>(lengths_.size()));
   out.fixed(static_cast<std::uint64_t>(sorted.size()));
   out.fixed(static_cast<std::uint64_t>(lists.size()));
@@ -82,6 +90,13 @@ postings_data postings_builder::finish(std::string_view words, const text_analys
     out.fixed(static_cast<std::uint8_t>(analysis.tokenizer));
     out.fixed(static_cast<std::uint8_t>(analysis.accent_folding));
     out.text(analysis.language);
+  }
+  if (analysis.fields) {
+    out.fixed(static_cast<std::uint8_t>(analysis.fields->size()));
+    for (const auto& field : *analysis.fields) {
+      out.text(field.key);
+      out.fixed(field.weight);
+    }
   }
   for (const auto& entry : sorted) out.fixed(entry.first);
   for (const auto offset : offsets) out.fixed(offset);
@@ -146,10 +161,10 @@ result<postings_view> postings_view::open(std::span<const std::byte> bytes) {
   const auto terms = header.fixed<std::uint64_t>();
   const auto list_bytes = header.fixed<std::uint64_t>();
   if (!header.ok() || magic != postings_magic) return failure(ec::corrupt_data, "not a postings section");
-  if (version < without_words || version > with_analysis)
+  if (version < without_words || version > with_fields)
     return failure(ec::corrupt_data, "unknown version of a postings section");
   postings_view view;
-  if (version == with_analysis && !read_analysis(header, view.analysis_))
+  if ((version >= with_analysis && !read_analysis(header, view.analysis_)) || (version == with_fields && !read_fields(header, view.analysis_)))
     return failure(ec::corrupt_data, "a postings section has an unknown text analysis");
   // Each count is bounded by the size first, so the sum cannot wrap.
   const std::uint64_t size = header.left();
@@ -167,7 +182,7 @@ result<postings_view> postings_view::open(std::span<const std::byte> bytes) {
   view.lists_ = view.lengths_ + std::size_t{rows} * 4;
   view.list_bytes_ = list_bytes;
   if (!view.read_lists(list_bytes)) return failure(ec::corrupt_data, "a posting list is damaged");
-  if (version == without_words || (version == with_analysis && used == size)) return view;
+  if (version == without_words || (version >= with_analysis && used == size)) return view;
   auto words = word_lists::open({view.lists_ + list_bytes, static_cast<std::size_t>(size - used)}, rows);
   if (!words) return words.error();
   view.words_ = std::move(*words);

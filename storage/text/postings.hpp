@@ -4,9 +4,10 @@
 // Integrity (checksum, owner) is the segment file's; `open` makes sure that no bytes whatever can lead a reader astray.
 //
 // Layout, little endian, no alignment required:
-//   header        u64 magic "WGPOST\0\1" · u32 version (2 or 3) · u32 rows · u64 terms · u64 list bytes
-//   analysis      u8 tokenizer · u8 accent folding · varint size · language; only in version 3, which any analysis but
+//   header        u64 magic "WGPOST\0\1" · u32 version (2 to 4) · u32 rows · u64 terms · u64 list bytes
+//   analysis      u8 tokenizer · u8 accent folding · varint size · language; from version 3, which any analysis but
 //                 `text_analysis{}` gets
+//   fields        u8 count · for each varint size · key · u8 weight; only in version 4, which an analysis with fields gets
 //   terms         u64[terms]      ascending hash_term values
 //   offsets       u64[terms + 1]  into lists; list t is [offsets[t], offsets[t+1])
 //   fingerprints  u64[rows]       document_terms::fingerprint, 0 for a row without text

@@ -302,3 +302,16 @@ def test_a_document_that_has_lost_chunks_says_so_and_can_be_deleted(docs):
     docs.client.ok("DELETE", f"{docs.path}/vectors/a%230")
     docs.client.ok("DELETE", docs.url("a"))
     assert docs.points() == []
+
+
+def test_the_list_notices_deleted_and_overwritten_chunks(docs):
+    texts = {f"d{n}": prose(9, n) for n in range(7)}
+    docs.put_all(texts)
+    docs.wait()
+    docs.client.ok("DELETE", f"{docs.path}/vectors/d2%231")
+    overwrite = {"points": [{"id": "d5#1", "vector": [1] * 64}]}
+    docs.client.ok("POST", f"{docs.path}/points", overwrite)
+    assert [one["id"] for one in docs.list("status=failed")] == ["d2", "d5"]
+    docs.put_all(texts)
+    docs.wait()
+    assert (docs.list("status=failed"), docs.texts()) == ([], texts)

@@ -46,6 +46,13 @@ def upload(docs, name, content, prefix="", **fields):
     return docs.client.post(f"{prefix}/files/upload", body, headers=UPLOAD_FORM)
 
 
+@pytest.mark.parametrize("end", ["\n", "\r\n", "\r"])
+def test_headings_are_found_with_any_line_end(docs, end):
+    assert put(docs, "a.md", end.join(["# Hive", "", "Bees.", "", "## Wax", "", "It melts."])).status == 200
+    docs.wait()
+    assert [hit["payload"]["heading"] for hit in docs.points()] == ["Hive", "Hive > Wax"]
+
+
 def test_a_pdf_becomes_a_document_with_pages(docs, model):
     answer = put(docs, "guides/hive.PDF", MANUAL, source="console", metadata='{"team": "field"}').json()
     assert answer == {"id": "guides/hive.PDF", "status": "pending", "changed": True, "chunks": 2, "chunks_to_embed": 2}

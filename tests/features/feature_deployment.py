@@ -145,6 +145,11 @@ class Tenant:
         if "documents" in self.features:
             self.deployment.model.stop()
             assert Library(api.client, "library").create().put("pending", MARKER)["status"] == "pending"
+        if "reembedding" in self.features:
+            self.deployment.model.stop()
+            notes = Library(api.client, "notes").create(embedding_provider="none")
+            api.client.ok("POST", f"{notes.path}/points", {"points": [{"id": "note", "text": MARKER}]})
+            assert api.client.post(f"{notes.path}/reembed", {"embedding_provider": "small"}).status == 503
         self.write()
 
     def wait_until_distributed(self):
@@ -183,6 +188,9 @@ class Tenant:
         if "documents" in self.features and settings:
             document = Library(api.client, "library").get("pending")
             assert (document["text"], document["status"] == "failed") == (MARKER, False), document
+        if "reembedding" in self.features and settings:
+            found = api.client.ok("POST", "/collections/notes/query", {"text": MARKER, "mode": "keyword"})
+            assert [hit["id"] for hit in found["results"]] == ["note"]
         if "graph" in self.features:
             rows = Cypher(api.client).rows("MATCH (b:Bee)-[r:VISITS]->(f:Flower) RETURN b.text, r.times, f.v")
             assert rows == [[MARKER, graph_version, graph_version]], rows
@@ -195,5 +203,8 @@ class Tenant:
         self.client().ok("DELETE", "/collections/docs")
         if "documents" in self.features:
             self.client().delete("/collections/library")  # the target of an export has none
+        if "reembedding" in self.features:
+            for name in ("notes", "notes-reembedding"):
+                self.client().delete(f"/collections/{name}")
         if "graph" in self.features:
             self.client().ok("DELETE", "/graph")

@@ -22,6 +22,7 @@ from backup_steps import (
 from cluster_nodes import PATIENCE, Cluster
 from cypher_client import RefusedError
 from document_library import Library
+from embedding_server import embedding
 from feature_deployment import MARKER, POINTS, Tenant
 from qdrant_routes import Qdrant
 
@@ -94,18 +95,37 @@ def documents(tenant):
     library.check_vectors()
 
 
-def quotas(tenant):
-    points = POINTS + ("documents" in tenant.features)
+def quota_of(tenant):
+    """Exactly what it holds."""
+    return POINTS + ("documents" in tenant.features) + ("reembedding" in tenant.features)
 
-    def set_limit():
-        tenant.deployment.operator().ok("PUT", f"/hub/tenant/{tenant.id}/quota", {"limits": {"vector_count": points}})
+
+def set_quota(tenant, points):
+    tenant.deployment.operator().ok("PUT", f"/hub/tenant/{tenant.id}/quota", {"limits": {"vector_count": points}})
+
+
+def reembedding(tenant):
+    """The collection `notes` has had an empty replacement since the model went down."""
+    yield
+    tenant.deployment.model.resume()
+    if "quotas" in tenant.features:
+        set_quota(tenant, quota_of(tenant) + 1)
+    notes = Library(tenant.client(), "notes")
+    notes.reembed("small")
+    assert notes.client.ok("GET", f"{notes.path}/vectors/note")["vector"] == embedding(MARKER)
+    if "quotas" in tenant.features:
+        set_quota(tenant, quota_of(tenant))
+
+
+def quotas(tenant):
+    points = quota_of(tenant)
 
     def check_usage():
         assert tenant.client().ok("GET", "/hub/usage/quota")["quota"]["vectors"]["used"] == points
 
-    set_limit()
+    set_quota(tenant, points)
     if "erasure" in (yield):
-        set_limit()
+        set_quota(tenant, points)
     eventually_passes(check_usage)
     refused = Qdrant(tenant.client()).request("PUT", "/collections/docs/points", {"points": tenant.points(1000)[:1]})
     assert refused.code == "QUOTA_EXCEEDED", refused
@@ -276,6 +296,7 @@ FEATURES = {
     "export": Feature(export, tenant_request=MIGRATE),
     "transfer": Feature(transfer, tenant_request=MIGRATE),
     "documents": Feature(documents, ("model",)),
+    "reembedding": Feature(reembedding, ("model",)),
     "quotas": Feature(quotas, tenant_request=("PUT", "/hub/tenant/{id}/quota")),
     "erasure": Feature(erasure, tenant_request=("POST", "/hub/tenant/cleanup")),
     "tenants": Feature(tenants, tenant_request=("GET", "/cluster/tenants")),

@@ -93,7 +93,7 @@ OTHER_ROUTES = re.compile(
     r"|mcp|graphi?ql|ui|property_keys|slow_queries)\b.*"
     r"|GET (/qdrant)?/?(|health|healthz|livez|readyz|status|openapi.json|docs|(prometheus/)?metrics|telemetry|cluster)"
     r"|GET /indexing/progress|PATCH /collections/{name}|\w+ /qdrant/collections/{name}/(snapshots.*|cluster)"
-    r"|POST /collections/{name}/query|\w+ /collections/{name}/(documents.*|backlog|files/.*)|\w+ /files/.*"
+    r"|POST /collections/{name}/query|\w+ /collections/{name}/(documents.*|backlog|reembed|files/.*)|\w+ /files/.*"
 )
 OTHER_FIELDS = {"query"}
 OTHER_TOOLS = {"create_node", "create_relationship", "execute_cypher", "get_stats", "knn_search"}

@@ -11,13 +11,14 @@ from node import REPOSITORY, Node
 from scripted_http import response
 from sdk_packages import SOURCES
 
-# The SDKs' types, their schemas, and what they leave out: arguments, other forms of a member, and what returns 501.
+# The SDKs' types, their schemas, and what they leave out: arguments, other forms of a member, what only an import
+# states, and what returns 501.
 TYPES = {
     "QueryOptions": ("Query", set()),
     "Rerank": ("Rerank", set()),
     "Point": ("NewPoint", {"embedding"}),
     "Chunking": ("Upsert", {"points", "batch"}),
-    "CollectionConfig": ("NewCollection", {"name", "config", "vectors", "graph"}),
+    "CollectionConfig": ("NewCollection", {"name", "config", "vectors", "graph", "vector_source"}),
     "TextAnalysis": ("TextAnalysis", set()),
 }
 SCALARS = {"string": "some_text", "integer": 3, "number": 0.5, "boolean": True}

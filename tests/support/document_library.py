@@ -92,6 +92,13 @@ class Library:
             assert time.monotonic() < deadline, backlog
         return backlog
 
+    def reembed(self, provider):
+        deadline, body = time.monotonic() + 120, {"embedding_provider": provider}
+        while (progress := self.client.ok("POST", f"{self.path}/reembed", body))["state"] != "completed":
+            assert time.monotonic() < deadline, progress
+            body["cursor"] = progress["cursor"]
+        return progress
+
     def points(self, id_=None):
         """What a search can find, in order."""
         body = {"vector": embedding("bee"), "limit": 1000, "exact": True, "with_vector": True}

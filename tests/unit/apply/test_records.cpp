@@ -131,6 +131,8 @@ TEST_CASE("what is spread over groups reads and writes the golden bytes") {
   check("spread_step_v3.bin", finish, [](const spread_step& s) { return encode_step(s).step; }, [](const std::string& b) { return decode_step({b}); });
   const shard_account with_history{.position = 3, .counters = {}, .keeps_history = true, .history_floor = seq_no(300), .history_bytes = 70000};
   check("shard_account_v1_history.bin", with_history, encode_shard_account, decode_shard_account);
+  const shard_account with_embeddings{.position = 3, .counters = {}, .embedded_texts = 300, .embedded_bytes = 70000};
+  check("shard_account_v1_embeddings.bin", with_embeddings, encode_shard_account, decode_shard_account);
   check("shard_fence_v1.bin", shard_fence{300, true}, encode_shard_fence, decode_shard_fence);
   const shard_terms terms{1, {24, 300, 0}, "sq8", 86400, 4, 70000, std::nullopt, 3};
   check("shard_terms_v1.bin", terms, [](const shard_terms& t) { return encode_terms(t).terms; }, [](const std::string& b) { return decode_terms({b}); });

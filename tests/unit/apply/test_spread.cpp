@@ -262,6 +262,41 @@ TEST_CASE("resharding replaces the shards, returns their leases and bills nothin
   CHECK(!find_spread_state(write_overlay(w.kv()), who, old_shards)->has_value());
 }
 
+TEST_CASE("what a shard has had embedded is metered once, by whoever tells its account") {
+  spread_world w;
+  w.begin();
+  REQUIRE(w.tell_all(kind::finish).code == ec::ok);
+  auto write = w.in_shard(1, {}, upsert({make_point("a", 1), make_point("b", 2)}));
+  write.embedded = {7, 300};
+  REQUIRE(w.one(write).code == ec::ok);
+  CHECK(!account(w, who).now.total.models.any());
+  for (int times = 0; times < 2; ++times) {
+    REQUIRE(w.tell_all(kind::settle).code == ec::ok);
+    CHECK(account(w, who).now.total.models == model_usage{.embedded_texts = 2, .embedded_bytes = 307});
+  }
+}
+
+TEST_CASE("a distributed collection is replaced only with all its acknowledged writes, and takes none afterwards") {
+  spread_world w;
+  w.begin();
+  const auto source = w.tell_all(kind::finish).collection;
+  const auto fresh = make(w, who, "fresh");
+  const auto replace = [&](std::uint64_t last_seqs) {
+    auto both = entry(who, fresh, precondition_op{"docs", "", collection_version{w.docs, source->updated_ms, last_seqs}});
+    both.parts.front().ops.emplace_back(replace_collection_op{"docs"});
+    return w.one(both);
+  };
+  w.one(w.in_shard(0, {}, upsert({make_point("a", 1)})));
+  REQUIRE(w.tell_all(kind::settle).code == ec::ok);
+  CHECK(replace(0).code == ec::precondition_failed);
+  w.one(w.in_shard(0, {}, upsert({make_point("late", 1)})));
+  const auto done = replace(1);
+  REQUIRE(done.code == ec::ok);
+  CHECK((done.collection->id == fresh && done.collection->config.name == "docs" && done.collection->uuid == source->uuid));
+  CHECK(w.tell_all(kind::settle).code == ec::collection_not_found);
+  CHECK((account(w, who).now.points == 0 && account(w, who).now.collections == 1));
+}
+
 TEST_CASE("the outcome of a write outlasts its shard") {
   spread_world w;
   w.begin();

@@ -72,12 +72,14 @@ TEST_CASE("analysis: each segment is searched by its own until it is built again
   CHECK(ids_with(core, "alte").empty());
 }
 
-TEST_CASE("analysis: postings of version 3 name it, and the terms of each setting stay") {
+TEST_CASE("analysis: postings of versions 3 and 4 name it, and the terms of each setting stay") {
   // Never change this text: golden files hold its terms.
   const std::string_view text = "l'été ILIK İzmir'de Häuser 학교에서는 C++ parse_HTTPHeader.v2 sha256 Łódź aimée";
+  const std::vector<text_field> fields{{"body", 1}, {"title", 3}};
   const std::pair<const char*, text_analysis> settings[] = {
       {"postings_v3_german.bin", german_analysis()},
-      {"postings_v3_code.bin", {text_tokenizer::code, false, "turkish"}}};
+      {"postings_v3_code.bin", {text_tokenizer::code, false, "turkish"}},
+      {"postings_v4_fields.bin", {.fields = std::make_shared<const std::vector<text_field>>(fields)}}};
   for (const auto& [name, analysis] : settings) {
     postings_builder builder;
     word_lists_builder words;

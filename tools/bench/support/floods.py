@@ -16,7 +16,7 @@ from urllib.parse import urlencode
 DIMENSION, VOCABULARY = 64, 5000
 ITEM_LISTS = {"vectors", "points", "texts", "updates", "ids", "vector_ids", "operations"}
 # `docs` holds vectors of the client's, so documents go into a collection of their own.
-DOCUMENT_ROUTE = re.compile(r"/collections/\{name\}/(documents|files)")
+DOCUMENT_ROUTE = re.compile(r"/collections/\{name\}/(documents|files|reembed)")
 QUERY_LISTS = {"queries", "searches"}
 # MCP and GraphQL give types but no examples. A required argument that is not listed gets a value of its type.
 SAMPLES: dict[str, Any] = {

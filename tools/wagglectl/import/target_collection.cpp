@@ -160,6 +160,8 @@ outcome<collection_facts> target_collection::declare(const new_collection& wante
   if (wanted.dimension != 0 || (exported && exported->has_named_vectors)) writer.member("dimension", wanted.dimension);
   if (!wanted.named_vectors.empty()) declare_named_vectors(writer, wanted);
   if (!provider.empty()) writer.member("embedding_provider", provider);
+  if (exported && provider == exported->embedding_provider && !exported->vector_source.empty())
+    writer.member("vector_source", exported->vector_source);
   const auto analysis = wanted_analysis(wanted.language, wanted.text_fields, exported ? exported->text_analysis : "");
   if (!analysis.empty()) writer.member_raw("text_analysis", analysis);
   if (exported) body += exported->members;
@@ -182,7 +184,7 @@ outcome<collection_facts> target_collection::create_as_exported(const new_collec
                                                                 std::vector<std::string>& notes) {
   const auto& provider = exported.embedding_provider;
   // Every collection without a model shows bm25, but to name it is to choose word hashes.
-  if (provider == "bm25" && exported.vector_source != "word_hashes") {
+  if (provider == "bm25" && exported.vector_source.empty()) {
     auto made = declare(wanted, exported, exported.dimension != 0 && has_default_model() ? no_provider : "");
     if (!made && is_refusal(made.error())) return declare(wanted, exported, provider);
     if (made && !made->hashes_words)

@@ -74,6 +74,7 @@ class reembedding_run {
         collection_(collection),
         provider_(provider),
         cursor_(std::move(cursor)),
+        awaited_(byte_reader(cursor_).varint()),
         calls_(request.db, request.scope.who(), request.db.rt().stop_flag()),
         until_us_(clock_us() + std::min<std::int64_t>(std::int64_t{500} * request.scope.deadline_ms(), 10'000'000)) {}
 
@@ -90,6 +91,8 @@ class reembedding_run {
       }
     }
     if (held_until_us_ != 0 && !progress_.is_complete) static_cast<void>(co_await c_.db.hold(scope_, collection_, 0));
+    if (!done && done.error().code == ec::collection_not_found && replacement_)
+      if (const auto there = co_await open_both(); !there) co_return there.error();  // says what has gone
     if (!done) co_return done.error();
     if (const auto counted = co_await count(); !counted) co_return counted.error();
     co_return std::move(progress_);
@@ -134,8 +137,7 @@ class reembedding_run {
     if (!source) co_return source.error();
     source_ = std::move(*source);
     const auto& record = source_->record();
-    byte_reader cursor(cursor_);
-    if (cursor.varint() == record.id.value && cursor.ok()) {  // the answer to the last step was lost
+    if (awaited_ == record.id.value) {  // the answer to the last step was lost
       progress_.is_complete = true;
       co_return result<void>();
     }
@@ -144,7 +146,7 @@ class reembedding_run {
     const bool is_first = !replacement_;
     if (is_first)
       if (const auto may = co_await check_no_snapshots(*source_); !may) co_return may;
-    auto replacement = co_await open_replacement(c_, record, provider_);
+    auto replacement = co_await open_replacement(c_, record, provider_, !is_first || awaited_ != 0);
     if (!replacement) co_return replacement.error();
     replacement_ = std::move(*replacement);
     if (is_first) co_return co_await check_no_snapshots(*replacement_);
@@ -275,6 +277,11 @@ class reembedding_run {
   }
 
   reply<void> replace() {
+    // Otherwise a retry of this request would not know that it is complete, and would embed everything again.
+    if (awaited_ != replacement_->record().id.value) {
+      until_us_ = 0;
+      co_return result<void>();
+    }
     const auto is_quiet = co_await hold_writes();
     if (!is_quiet) co_return is_quiet.error();
     if (!*is_quiet) co_return failure(ec::precondition_failed);
@@ -316,9 +323,10 @@ class reembedding_run {
   ops::context c_;
   embedding_jobs& jobs_;
   const std::string &collection_, &provider_;
-  std::string cursor_;  ///< the replacement's id, the layout's digest and both feeds
+  std::string cursor_;           ///< the replacement's id, the layout's digest and both feeds
+  const std::uint64_t awaited_;  ///< the replacement's id in the request's cursor, or 0
   model_calls calls_;
-  const std::int64_t until_us_;
+  std::int64_t until_us_;
   ops::reader_ptr source_, replacement_;
   change_feed source_feed_, replacement_feed_;
   int chases_ = 0;  ///< rounds that have reached the source's last change

@@ -124,7 +124,8 @@ result<void> replacement_plan::add_points(stored_document wanted, const stored_d
     drop_undeclared(schema, one.data);
     auto text = text_of(one);
     if (text.empty() && !one.data.vector.empty()) {
-      add_obstacle(id, "it has a vector but no text; give it a `content`, name its text fields, or delete it");
+      add_obstacle(
+          id, "its vector would be lost, as it has no text; give it a `content`, name its text fields, or delete it");
       continue;
     }
     if (!embeds) text.clear();
@@ -164,7 +165,8 @@ write_command replacement_plan::take_write(const model_results& results) {
   for (auto& [data, text] : points_) {
     const auto made = results.vectors.find(text);
     if (results.refused.contains(text))
-      add_obstacle(data.id.str(), "the model refuses its text, also in parts; put a long one as a document");
+      add_obstacle(data.id.str(),
+                   "the model refuses its text, also in parts, and the node's log says why; change or delete it");
     if (!text.empty() && made == results.vectors.end()) {
       is_complete_ = false;
       continue;

@@ -43,10 +43,11 @@ ops::reply<void> create_replacement(ops::context& c, const collection_record& so
 }  // namespace
 
 ops::reply<ops::reader_ptr> open_replacement(ops::context& c, const collection_record& source,
-                                             const std::string& provider) {
+                                             const std::string& provider, bool has_begun) {
   const auto name = replacement_name(source);
   auto reader = co_await c.db.open(c.scope, name, false);
   if (!reader && reader.error().code == ec::collection_not_found) {
+    if (has_begun) co_return failure(ec::conflict, "Cancelled, because collection '" + name + "' was deleted");
     if (const auto made = co_await create_replacement(c, source, provider); !made) co_return made.error();
     reader = co_await c.db.open(c.scope, name, false);
   }
@@ -71,11 +72,11 @@ result<std::vector<operation>> outdated_settings(const collection_record& replac
   notes->roles = own->roles;
   notes->vector_source = own->vector_source;
   notes->stages_documents = own->stages_documents;
-  auto text = notes->text();
+  const auto text = notes->text();
   const auto own_text = own->text();
   if (!text) return text.error();
   collection_record wanted{source.owner, source.id, source.config};
-  wanted.notes = own_text && *own_text == *text ? replacement.notes : std::move(*text);
+  wanted.notes = own_text && *own_text == *text ? replacement.notes : *text;
   wanted.ttl_seconds = source.ttl_seconds;
   auto& vectors = wanted.config.vectors;
   vectors.default_stored_as = replacement.config.vectors.default_stored_as;

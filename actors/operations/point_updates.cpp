@@ -3,6 +3,7 @@
 #include <map>
 
 #include "actors/operations/chunked_texts.hpp"
+#include "actors/operations/marked_hashes.hpp"
 #include "actors/operations/uuid_ids.hpp"
 #include "actors/operations/vector_source.hpp"
 #include "actors/operations/write_run.hpp"
@@ -172,6 +173,21 @@ result<void> fit_named_update(const collection_config& config, update_point_op& 
   return failure::validation("named_vectors", "'" + op.id + "' is a chunked text; update its chunks by their ids");
 }
 
+/// The mark stays with word hashes, whatever becomes of the payload, and goes with them. Blocking.
+result<void> follow_mark(const collection_reader& reader, update_point_op& op, bool hashes_text) {
+  const auto stored = reader.get(op.id);
+  if (!stored) return stored.error();
+  if (!*stored) return {};
+  const auto& old = (*stored)->data;
+  const bool marked = hashes_text || (is_marked(old.payload) && (!op.vector || *op.vector == old.vector));
+  if (!op.payload && marked == is_marked(old.payload)) return {};
+  if (!op.payload) {
+    op.payload = old.payload;
+    if (!op.if_version) op.if_version = (*stored)->seq.value;
+  }
+  return set_mark(*op.payload, marked);
+}
+
 /// The next items of the log entry. Consumes `update`, and `embedded`, the vector of its text if that is known.
 reply<std::vector<operation>> plan_update(write_run& run, point_update& update, bool chunked, bool embeds,
                                           std::vector<float>& embedded) {
@@ -197,6 +213,10 @@ reply<std::vector<operation>> plan_update(write_run& run, point_update& update, 
   if (embeds) op.vector = std::move(embedded);
   if (op.vector && !(op.vector->empty() && config.may_lack_default_vector()))
     if (auto fine = check_vector(config, *op.vector); !fine) co_return fine.error();
+  if (may_have_marked_hashes(run.reader->record())) {
+    auto following = run.c.db.read_disk(run.c.scope, [&] { return follow_mark(*run.reader, op, embeds); });
+    if (const auto followed = co_await std::move(following); !followed) co_return followed.error();
+  }
   if (embeds && text) run.embeddings.meter(run.accepted_points(), text->size());
   std::vector<operation> ops;
   ops.emplace_back(std::move(op));

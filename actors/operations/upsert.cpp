@@ -146,12 +146,15 @@ reply<bool> decide_embedding(write_run& run, point_upsert& change, const collect
     if (!found) co_return found.error();
     source = *found;
   }
+  if (source == vector_origin::none && !embeds_nothing(run.reader->record()))
+    co_return check_has_default_vector(config).error();
   if (source != vector_origin::client) co_return embeds_texts(source);
   if (!embeds_nothing(run.reader->record())) {
     if (change.needs_collection) co_return text_needs_vector(change);
     if (const auto noted = co_await note_vector_source(run.c, *run.reader, source); !noted) co_return noted.error();
     const auto texts = text_rows_of(change);
-    for (auto* p : texts.points) mark_word_hashes(p->payload);
+    for (auto* p : texts.points)
+      if (auto marked = set_mark(p->payload, true); !marked) co_return marked.error();
     co_return true;
   }
   if (config.may_lack_default_vector()) co_return false;
@@ -222,6 +225,14 @@ reply<void> admit_native_items(write_run& run, point_upsert& change) {
     if (const auto found = co_await run.reopen(); !found) co_return found;
   if (auto fits = fit_items(mode, change, &run.config()); !fits || of_texts) co_return fits;
   co_return co_await run.check_atomic();
+}
+
+/// A client may send a payload back with a vector of its own.
+result<void> unmark_own_vectors(point_upsert& change) {
+  for (auto& item : change.items)
+    if (auto* p = std::get_if<point>(&item); p != nullptr && is_marked(p->payload) && !has_word_hashes(*p))
+      if (auto unmarked = set_mark(p->payload, false); !unmarked) return unmarked;
+  return {};
 }
 
 /// Moves the points into operations, in the order of the items.
@@ -333,6 +344,10 @@ reply<void> upsert(write_run& run, point_upsert& change) {
     auto assigned = co_await assign_stored_ids(run.c, *run.reader, std::move(points));
     if (!assigned) co_return assigned.error();
     uuids = std::move(*assigned);
+  }
+  if (run.reader && may_have_marked_hashes(run.reader->record())) {
+    auto unmarking = run.c.db.take_in(run.c.scope, [&change] { return unmark_own_vectors(change); });
+    if (const auto unmarked = co_await std::move(unmarking); !unmarked) co_return unmarked;
   }
   auto writing = run.request.condition.always() ? commit_items(run, change) : commit_items_if(run, change);
   const auto written = co_await std::move(writing);

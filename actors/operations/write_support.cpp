@@ -78,6 +78,8 @@ reply<embedding_roles> roles_of(context& c, const collection_config& config) {
 
 result<void> check_has_default_vector(const collection_config& config) {
   if (config.dimension != 0) return {};
+  if (config.embedding_provider == "none" && config.vectors.named.empty())
+    return failure::validation("vector", "collection '" + config.name + "' holds only texts; give it a model with the reembed route, or create one with a `dimension`");
   return failure::validation("vector", "collection '" + config.name + "' has no default vector; write `named_vectors`, and search with `using`");
 }
 

@@ -19,6 +19,7 @@
 #include "storage/apply/keyspace.hpp"
 #include "storage/apply/records.hpp"
 #include "storage/log/entry_codec.hpp"
+#include "storage/schema/notes_document.hpp"
 
 namespace waggle {
 namespace {
@@ -323,6 +324,7 @@ class tenant_state final : public tenant_actor::base,
     e.limits = m.limits;
     e.parts.push_back({shard_id{}, {create_collection_op{*m.config}}});
     if (!m.notes.empty()) e.parts.front().ops.push_back(set_notes_op{m.notes, ""});
+    if (notes_document(m.notes)["replacement"].is_bool()) e.parts.front().ops.push_back(replace_collection_op{});  // reserves its versions
     ask_counted<write_outcome>(
         group_, propose{owner_, std::make_shared<std::string>(encode_entry(e)), true},
         [promise](write_outcome& outcome) mutable { promise.deliver(result<write_outcome>(std::move(outcome))); },

@@ -39,6 +39,7 @@ struct field_value {
   /// Of a list: calls `visit(const wire_field&)` for each occurrence, which may be a packed run of elements.
   template <class Visit>
   void each_run(Visit visit) const {
+    if (definition == nullptr) return;
     for (auto rest = bytes; !rest.empty();)
       if (const auto one = take_field(rest); one.number == definition->number) visit(one);
   }

@@ -50,7 +50,7 @@ result<void> state_machine::runner::run_parts() {
   // What a new collection has beside its configuration comes with it.
   const auto is_founding = [](const std::vector<operation>& ops) {
     return ops.size() > 1 && std::holds_alternative<create_collection_op>(ops[0]) && std::all_of(ops.begin() + 1, ops.end(), [](const auto& op) {
-             return std::holds_alternative<set_notes_op>(op) || std::holds_alternative<set_ttl_op>(op);
+             return holds_one_of<set_notes_op, set_ttl_op, replace_collection_op>(op);
            });
   };
   const bool alone = entry_.parts.size() == 1 && (entry_.parts.front().ops.size() == 1 || is_founding(entry_.parts.front().ops));

@@ -56,9 +56,8 @@ result<void> read_stop_words(const json_value& setting, text_analysis& analysis)
 
 result<void> read_text_fields(const json_value& setting, text_analysis& analysis) {
   if (setting.missing()) return {};
-  const auto invalid =
-      invalid_setting("fields", R"(must give payload keys whole weights from 1 that add up to at most 32, )"
-                                R"(such as {"title": 3, "content": 1})");
+  auto invalid = invalid_setting("fields", R"(must give payload keys whole weights from 1 that add up to at most 32, )"
+                                           R"(such as {"title": 3, "content": 1})");
   if (!setting.is_object()) return invalid;
   std::vector<text_field> fields;
   for (const auto member : setting.as_object()) {

@@ -80,7 +80,7 @@ def test_a_missing_vector_is_not_made_up(importer, gap):
     assert "rejected 1: it has no vector, but other records have" in importer.load("r.jsonl", records, code=1)
     importer.holds_the_insects()
     assert "line 1: without a vector of its own" in importer.run("r.jsonl", "--embed-missing")
-    assert importer.payloads()["gap"] == {"content": "no vector"}
+    assert importer.payloads()["gap"] == {"content": "no vector", "word_hashes": True}
 
 
 def test_members_beside_the_metadata_are_kept(importer):

@@ -145,7 +145,7 @@ def test_evident_texts_become_text_fields(importer, members, keys):
         assert "of the collection" in said and "--text-field" not in said and "keeps" not in said
         assert (importer.payloads(), found(importer, "honey")) == ({"a": members}, ["a"])
     analysis = importer.facts()["text_analysis"]
-    assert (analysis["fields"], analysis["tokenizer"]) == (dict.fromkeys([*keys, "content"], 1), "basic")
+    assert (analysis["fields"], analysis["tokenizer"]) == (dict.fromkeys([*keys, "content"], 1), "standard")
 
 
 def test_search_shows_a_text_field_before_the_cut(importer):

@@ -201,14 +201,38 @@ def test_a_crash_embeds_and_meters_nothing_twice(start_world, large):
 
 def test_a_repeated_last_step_starts_nothing(docs, large):
     docs.put("a", prose(9))
-    large.stop()
-    short = docs.client.post(f"{docs.path}/reembed", LARGE, headers={"X-Request-Timeout-Ms": "4000"}).json()
-    assert (short["state"], short["replacement"], short["chunks_to_embed"] > 0) == ("running", "docs-reembedding", True)
-    large.resume()
-    docs.reembed("large")
+    body = dict(LARGE)
+    while (step := docs.client.ok("POST", f"{docs.path}/reembed", body))["state"] == "running":
+        body["cursor"] = step["cursor"]
     large.take()
-    again = docs.client.ok("POST", f"{docs.path}/reembed", {**LARGE, "cursor": short["cursor"]})
+    again = docs.client.ok("POST", f"{docs.path}/reembed", body)
     assert (again["state"], large.take(), names(docs.client)) == ("completed", [], ["docs"])
+
+
+def test_no_version_comes_back(docs):
+    seen = []
+    for provider in ("large", "small"):
+        for text in ("one", "two"):
+            upsert(docs, [{"id": "a", "text": text}])
+            seen.append(stored(docs)["a"]["version"])
+        docs.reembed(provider)
+        stale = [docs.client.put(f"{docs.path}/vectors/a", {"text": "stale", "if_version": n}).status for n in seen]
+        assert stale == [412] * len(seen)
+
+
+def test_deleting_the_replacement_cancels(docs):
+    docs.put("a", prose(9))
+    step = docs.client.ok("POST", f"{docs.path}/reembed", LARGE)
+    docs.client.ok("DELETE", f"/collections/{step['replacement']}")
+    cancelled = docs.client.post(f"{docs.path}/reembed", {**LARGE, "cursor": step["cursor"]})
+    assert (cancelled.status, names(docs.client)) == (409, ["docs"])
+
+
+def test_a_step_reports_the_backlog(docs, large):
+    docs.put("a", prose(9))
+    large.stop()
+    step = docs.client.post(f"{docs.path}/reembed", LARGE, headers={"X-Request-Timeout-Ms": "4000"}).json()
+    assert (step["state"], step["replacement"], step["chunks_to_embed"] > 0) == ("running", "docs-reembedding", True)
 
 
 def test_a_write_that_the_old_model_has_embedded_is_not_stored(node, docs, model):

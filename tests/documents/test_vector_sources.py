@@ -52,6 +52,19 @@ def test_word_hashes_stay_away_from_own_vectors(node, settings):
     assert text_alone.status == (200 if settings else 400)
 
 
+def test_the_mark_of_word_hashes_follows_the_vector(node):
+    client = node.client()
+    create(client, "own", OWN[:1], dimension=4)
+    for id_ in ("updated", "upserted", "edited"):
+        client.ok("POST", "/insert", {"collection": "own", "id": id_, "text": "sandals"})
+    client.ok("PUT", "/collections/own/vectors/updated", {"vector": [1, 2, 3, 4]})
+    payload = client.ok("GET", "/collections/own/vectors/upserted")["payload"]
+    point = {"id": "upserted", "vector": [1, 2, 3, 4], "payload": payload}
+    client.ok("POST", "/collections/own/points", {"points": [point]})
+    client.ok("PUT", "/collections/own/vectors/edited", {"metadata": {"n": 1}})
+    assert sorted(ids(client, "own", vector=[1, 1, 1, 1])) == ["a", "updated", "upserted"]
+
+
 @pytest.mark.parametrize("settings", [{}, {"embedding_provider": "bm25"}])
 def test_word_hashes_follow_their_text(node, settings):
     client = node.client()
@@ -96,7 +109,10 @@ def test_a_new_content_is_embedded_or_refused(docs, model):
     client = docs.client
     client.ok("POST", f"{docs.path}/points", {"points": [{"id": id_, "text": "bees dance"} for id_ in "ab"]})
     model.take()
-    updates = [{"id": "a", "payload": {"content": "wax melts"}}, {"id": "b", "payload": {"content": "bees dance", "n": 1}}]
+    updates = [
+        {"id": "a", "payload": {"content": "wax melts"}},
+        {"id": "b", "payload": {"content": "bees dance", "n": 1}},
+    ]
     client.ok("POST", "/batch_update", {"collection": "docs", "updates": updates})
     assert (model.take(), vector_of(client, "docs", "a")) == (["wax melts"], embedding("wax melts"))
     patch = {"filter": {"must": [{"has_id": ["b"]}]}, "patch": {"content": "other"}}
@@ -118,7 +134,9 @@ def test_points_are_copied_only_among_comparable_vectors(make_node, model, tmp_p
         assert (answer.status, stored.status) == ((400, 404) if (source, target) in refused else (200, 200))
 
 
-@pytest.mark.parametrize("route", ["/collections/docs/vectors/delete_by_filter", "/qdrant/collections/docs/points/delete"])
+@pytest.mark.parametrize(
+    "route", ["/collections/docs/vectors/delete_by_filter", "/qdrant/collections/docs/points/delete"]
+)
 def test_a_delete_by_filter_knows_a_text_by_its_id(docs, route):
     docs.put_all({id_: prose(9, n) for n, id_ in enumerate(["gone", "kept", "other"])})
     docs.wait()

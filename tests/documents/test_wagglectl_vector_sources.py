@@ -97,7 +97,7 @@ def test_a_collection_is_embedded_anew_and_loses_its_vectors_only_when_confirmed
     port = files.node.port
     files.load("r.jsonl", TEXTS, *NONE)
     assert "would embed" in wagglectl(port, *REEMBED, "--dry-run") and source_of(files) == ("none", 0)
-    report = json.loads(wagglectl(port, *REEMBED, "--output", "json"))
+    report = json.loads(wagglectl(port, *REEMBED, "--output", "json").splitlines()[-1])  # behind the progress
     assert (report["state"], report["copied"], source_of(files)) == ("completed", 2, ("model", 64))
     assert files.vectors() == {"a": embedding("Ants dig."), "b": embedding("Bees dance.")}
     assert "--yes" in wagglectl(port, *REEMBED[:3], *NONE, code=2)

@@ -11,6 +11,7 @@ STAGES = [{}, {"group_by": "parent_id"}, {"group_by": "of", "group_size": 3}, {"
 def write(client, who):
     points = [{"id": 1, "vector": [1, 0], "text": "bee"}, {"id": "long", "text": "bee dance " * 40}]
     own, text = ({**point, "payload": {"of": who}} for point in points)
+    client.post("/collections", {"name": "docs", "dimension": 2, "embedding_provider": "bm25"})  # it may exist
     client.ok("POST", "/collections/docs/points", {"points": [own]})
     client.ok("POST", "/insert_texts", {"collection": "docs", "texts": [text], "chunk_size": 128})
 

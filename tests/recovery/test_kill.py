@@ -32,7 +32,7 @@ class Run:
         self.node.start()
         client = self.node.client()
         for name, shards in SHARED.items():
-            client.ok("POST", "/collections", {"name": name, "dimension": DIMENSION, "sharding": {"shard_count": shards},
+            client.ok("POST", "/collections", {"name": name, "dimension": DIMENSION, "embedding_provider": "bm25", "sharding": {"shard_count": shards},
                                                "metric": "cosine" if shards == 1 else "euclidean"})
 
     def work_and_kill(self):

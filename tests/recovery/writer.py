@@ -323,7 +323,7 @@ class Writer(threading.Thread):
             return None
         name = f"{self.own_prefix}{self.nonce()}"
         metric = self.random.choice(["cosine", "euclidean", "dot"])
-        return Step("create", "POST", "/collections", {"name": name, "dimension": DIMENSION, "metric": metric},
+        return Step("create", "POST", "/collections", {"name": name, "dimension": DIMENSION, "metric": metric, "embedding_provider": "bm25"},
                     {**self.world, name: Collection()})
 
     def drop(self):

@@ -35,7 +35,7 @@ class reembedding_progress {
     if (!first_) first_.emplace(now, done);
     auto line = progress_bar(io_, done) + std::to_string(copied) + " of " + std::to_string(total) + " done";
     if (const auto chunks = number_of(answer["chunks_to_embed"]); chunks > 0)
-      line += ", " + std::to_string(chunks) + " chunks to embed";
+      line = (done < 1 ? line : "All copied") + ", " + std::to_string(chunks) + " chunks to embed";
     if (const double gained = done - first_->second; gained > 0 && done < 1)
       line += ", " + format_seconds(std::chrono::duration<double>(now - first_->first).count() * (1 - done) / gained) +
               " left";

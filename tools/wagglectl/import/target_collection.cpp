@@ -141,10 +141,7 @@ std::string wanted_analysis(const std::string& language, const weighted_fields& 
     analysis = exported;
   else
     json_writer(analysis).begin_object().member("language", language).end_object();
-  // Any settings would turn on another tokenizer than that of a collection without them.
-  if (!fields.empty())
-    return analysis_with_fields(analysis.empty() ? R"({"tokenizer":"basic","accent_folding":false})" : analysis,
-                                fields);
+  if (!fields.empty()) return analysis_with_fields(analysis.empty() ? "{}" : analysis, fields);
   json_parser parser;
   const auto before = parser.parse(exported);
   return before && (*before)["fields"].is_object() ? analysis_with_fields(analysis, fields_of_analysis(*before))

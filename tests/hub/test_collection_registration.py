@@ -56,3 +56,16 @@ def test_nobody_is_told_by_default(world):
     client.ok("DELETE", "/collections/docs")
     time.sleep(2)
     assert world.hub.asked("create_collection") == world.hub.asked("delete_collection") == 0
+
+
+def test_a_collection_that_is_embedded_again_keeps_its_id(start_world):
+    world = start_world(**TOLD)
+    client = world.client("acme")
+    client.ok("POST", "/insert", {"collection": "docs", "text": "honey"})
+    body = {"embedding_provider": "none"}
+    body["cursor"] = client.ok("POST", "/collections/docs/reembed", body)["cursor"]
+    until(lambda: len(known_to_hub(world, "acme")) == 2 and ids(client) == known_to_hub(world, "acme"), 30, "its ids are not used")
+    given = {"docs": known_to_hub(world, "acme")["docs"]}
+    assert client.ok("POST", "/collections/docs/reembed", body)["state"] == "completed"
+    until(lambda: known_to_hub(world, "acme") == given, 30, "it is not told that the replacement has gone")
+    assert ids(client) == given

@@ -28,6 +28,14 @@ result<vector_origin> read_vector_source(json_members members) {
   return static_cast<vector_origin>(name - vector_origin_names.begin());
 }
 
+bool fits_provider(vector_origin source, const collection_config& config, const embedder& providers) {
+  if (config.dimension == 0) return source != vector_origin::model;
+  if (config.embedding_provider == "bm25") return source != vector_origin::model && source != vector_origin::none;
+  const bool has_model =
+      providers.is_remote(config.embedding_provider) || config.embedding_provider != ops::no_provider;
+  return source == (has_model ? vector_origin::model : vector_origin::client);
+}
+
 result<ops::wanted_collection> read_wanted_collection(handler_context& c, json_members members,
                                                       std::string_view provider) {
   auto defaults = c.config.collections;
@@ -51,6 +59,8 @@ result<ops::wanted_collection> read_wanted_collection(handler_context& c, json_m
   }
   const auto source = read_vector_source(members);
   if (!source) return source.error();
+  if (!members["vector_source"].missing() && !fits_provider(*source, wanted.config, c.db.providers()))
+    return failure::validation("vector_source", "contradicts `embedding_provider`; omit it");
   const bool is_noted = *source == vector_origin::word_hashes || *source == vector_origin::client;
   if (is_noted && wanted.config.embedding_provider == "bm25" && c.db.all_speak(format_gate::release_0_3))
     wanted.notes.vector_source = name_of(*source);

@@ -67,8 +67,15 @@ def test_content_among_the_fields_is_the_text_and_is_split(importer):
 
 
 def test_another_content_is_not_lost(importer):
-    importer.load("r.jsonl", jsonl({"id": "a", "title": "Bees", "content": "text/html"}), "--text-field", "title^2")
-    assert importer.payloads() == {"a": {"title": "Bees", "content": "Bees", "source_content": "text/html"}}
+    record = {"id": "a", "title": "Bees", "abstract": "Wax", "content": "text/html"}
+    importer.load("r.jsonl", jsonl(record), *BOTH)
+    kept = {"title": "Bees", "abstract": "Wax", "content": "Bees\n\nWax", "source_content": "text/html"}
+    assert importer.payloads() == {"a": kept}
+
+
+def test_the_only_field_is_a_name_as_it_stands(importer):
+    importer.load("r.jsonl", jsonl({"id": "a", "x^2": "squares", "x": "roots"}), "--text-field", "x^2")
+    assert importer.payloads() == {"a": {"content": "squares", "x": "roots"}}
 
 
 def test_paths_become_payload_keys_beside_a_vector(importer):
@@ -100,10 +107,10 @@ def test_the_title_of_a_document_is_a_text_field(importer):
     "words, message, code",
     [
         (["title", "body"], "no 'body' (--text-field)", 1),
-        (["title^0"], "whole weights", 2),
-        (["title^1.5"], "whole weights", 2),
+        (["title^0", "abstract"], "whole weights", 2),
+        (["title^1.5", "abstract"], "whole weights", 2),
         (["title^30", "abstract^3"], "at most 32", 2),
-        (["title^99999999999"], "at most 32", 2),
+        (["title^99999999999", "abstract"], "at most 32", 2),
         (["title", "title^2"], "twice", 2),
     ],
 )
@@ -167,5 +174,7 @@ def test_only_guessed_fields_are_given_up_for_a_node_that_refuses_them(tmp_path,
     with ScriptedServer(answer) as node:
         assert "copied to 'content'" in wagglectl(node.port, *words)
         assert node.requests[-1].body["vectors"][0]["payload"] == {"content": "honey", "document": "honey"}
-        said = wagglectl(node.port, *words, "--text-field", "document^2", code=6 if status == 409 else 1)
+        (tmp_path / "r.jsonl").write_text(jsonl({"vector": [1, 2], "document": "honey", "title": "Bees"}))
+        named = ["--text-field", "document^2", "--text-field", "title"]
+        said = wagglectl(node.port, *words, *named, code=6 if status == 409 else 1)
         assert "no fields here" in said

@@ -201,3 +201,13 @@ def test_bad_text_fields_are_refused(node):
     for fields in ({}, ["title"], {"": 1}, {"a": 0}, {"a": 0.5}, {"a": "2"}, {"a": 20, "b": 13}, {"a": 257}):
         refused = node.client().post("/collections", {"name": "x", "text_analysis": {"fields": fields}})
         assert (refused.status, refused.json()["details"]["field"]) == (400, "text_analysis.fields"), fields
+
+
+def test_a_stated_source_must_fit_the_provider(node):
+    fitting = {("small", "model"), ("none", "client"), ("bm25", "client"), ("bm25", "word_hashes")}
+    for provider in ("small", "none", "bm25"):
+        for source in ("model", "client", "word_hashes", "none"):
+            body = {"name": provider + source, "dimension": 64, "embedding_provider": provider, "vector_source": source}
+            answer = node.client().post("/collections", body)
+            expected = (200, source) if (provider, source) in fitting else (400, None)
+            assert (answer.status, answer.json().get("vector_source")) == expected

@@ -37,14 +37,15 @@ void add_field_options(CLI::App& command, import_options& options) {
       ->each([&reader](const std::string&) { reader.id_field_given = true; });
   auto* vector = command.add_option("--vector-field", reader.vector_field,
                                     "Field, path, column or array with the vector (default: detected)");
-  add_text_field_option(command,
-                        "Field, path, column or array with the text (default text). Several, or one with a weight such "
-                        "as title^3, stay in the payload",
-                        [&reader](const weighted_fields& fields, bool is_plain) {
-                          reader.text_field = fields.front().key;
-                          reader.text_field_given = true;
-                          if (!is_plain) reader.text_fields = fields;
-                        });
+  add_text_field_option(
+      command,
+      "Field, path, column or array with the text (default text). Several stay in the payload, and take "
+      "weights such as title^3",
+      [&reader](const weighted_fields& fields, bool is_plain) {
+        reader.text_field = fields.front().key;
+        reader.text_field_given = true;
+        if (!is_plain) reader.text_fields = fields;
+      });
   command.add_option("--payload-fields", reader.payload_fields, "Keep only these comma-separated payload fields")
       ->delimiter(',');
   command.add_flag("--no-vector", reader.no_vector, "Take no field for the vector; the node embeds the text")
@@ -83,7 +84,12 @@ void add_table_options(CLI::App& command, reader_options& reader) {
 
 void add_text_field_option(CLI::App& command, const std::string& help,
                            std::function<void(const weighted_fields& fields, bool is_plain)> take) {
-  const auto parse = [take = std::move(take)](const CLI::results_t& given) {
+  const auto parse = [is_import = command.get_name() == "import", take = std::move(take)](const CLI::results_t& given) {
+    // The only field of an import is a name as it stands, such as x^2.
+    if (given.size() == 1 && is_import) {
+      take({weighted_field{given.front()}}, true);
+      return true;
+    }
     const auto fields = parse_weighted_fields(given);
     if (!fields) throw CLI::ValidationError("--text-field", fields.error().message);
     if (!given.empty()) take(*fields, given.size() == 1 && given.front() == fields->front().key);

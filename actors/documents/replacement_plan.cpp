@@ -103,9 +103,14 @@ result<void> replacement_plan::add(const std::string& id) {
 }
 
 std::string replacement_plan::text_of(const stored_chunk& chunk) const {
-  auto text = chunk.content;
-  if (const auto fields = source_.schema()->analysis().fields; fields && text.empty())
-    for (const auto& one : field_texts(chunk.data.payload, *fields)) text.append(text.empty() ? "" : "\n").append(one);
+  std::string text;
+  if (const auto named = source_.schema()->analysis().fields;
+      named && (chunk.content.empty() || has_joined_content(chunk.data.payload))) {
+    auto fields = *named;
+    std::erase_if(fields, [&chunk](const text_field& one) { return one.key == "content" && !chunk.content.empty(); });
+    for (const auto& one : field_texts(chunk.data.payload, fields)) text.append(text.empty() ? "" : "\n").append(one);
+  }
+  if (trim_space(text).empty()) text = chunk.content;
   return trim_space(text).empty() ? std::string() : text;
 }
 

@@ -2,6 +2,7 @@
 #include <set>
 
 #include "actors/operations/chunked_texts.hpp"
+#include "actors/operations/marked_hashes.hpp"
 #include "actors/operations/payload_parts.hpp"
 #include "actors/operations/write_run.hpp"
 
@@ -63,6 +64,8 @@ reply<void> edit_payloads(write_run& run) {
     if (stored == nullptr || !meets(still_matches, id, stored)) return op;
     auto payload = edited_payload(run, stored->payload);
     if (!payload) return payload.error();
+    if (may_have_marked_hashes(run.reader->record()) && is_marked(stored->payload))
+      if (auto marked = set_mark(*payload, true); !marked) return marked.error();
     op.emplace().payload = chunks.contains(id) ? with_chunk_members(stored->payload, *payload) : std::move(*payload);
     return op;
   };

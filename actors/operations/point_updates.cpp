@@ -312,6 +312,15 @@ std::vector<operation> update_each_spelling(write_run& run, std::vector<update_p
   return ops;
 }
 
+result<void> follow_marks(const collection_reader& reader, std::vector<update_point_op>& asked,
+                          const id_spellings& stored) {
+  for (std::size_t i = 0; i < asked.size(); ++i) {
+    asked[i].id = stored[i].front();
+    if (auto followed = follow_mark(reader, asked[i], false); !followed) return followed;
+  }
+  return {};
+}
+
 reply<void> update_by_any_spelling(write_run& run, point_updates& change) {
   auto finding = run.c.db.read_disk(run.c.scope, [&] { return find_updated_points(run, change); });
   const auto stored = co_await std::move(finding);
@@ -319,6 +328,10 @@ reply<void> update_by_any_spelling(write_run& run, point_updates& change) {
   std::vector<update_point_op> asked;
   asked.reserve(change.items.size());
   for (auto& update : change.items) asked.push_back(take_operation(update));
+  if (may_have_marked_hashes(run.reader->record())) {
+    auto following = run.c.db.read_disk(run.c.scope, [&] { return follow_marks(*run.reader, asked, *stored); });
+    if (const auto followed = co_await std::move(following); !followed) co_return followed;
+  }
   if (run.request.condition.always()) {
     auto writing = run.commit(update_each_spelling(run, asked, *stored));
     const auto done = co_await std::move(writing);

@@ -1,5 +1,6 @@
 #include "storage/text/text_fields.hpp"
 
+#include "base/checksum.hpp"
 #include "base/json.hpp"
 
 namespace waggle {
@@ -29,6 +30,15 @@ void visit_fields(std::string_view payload, std::span<const text_field> fields, 
 }
 
 }  // namespace
+
+bool has_joined_content(std::string_view payload) {
+  if (payload.find(joined_content_mark) == std::string_view::npos) return false;
+  json_parser parser;
+  const auto parsed = parser.parse(payload);
+  std::uint64_t checksum = 0;
+  return parsed && (*parsed)["content"].is_string() && (*parsed)[joined_content_mark].get_uint64(checksum) &&
+         checksum == crc32c((*parsed)["content"].as_string());
+}
 
 bool are_valid_text_fields(std::span<const text_field> fields) {
   constexpr std::size_t key_bytes_max = 256, weights_max = 32;

@@ -83,6 +83,14 @@ def test_a_missing_vector_is_not_made_up(importer, gap):
     assert importer.payloads()["gap"] == {"content": "no vector", "word_hashes": True}
 
 
+def test_word_hashes_that_arrive_first_do_not_rank(importer):
+    gaps = [{"id": f"0{n}", "text": f"gap {n}"} for n in range(9)]
+    words = ("--embed-missing", "--batch", "1", "--connections", "1", "--dimension", "3")
+    importer.load("r.jsonl", jsonl(*gaps, *insects("embedding")), *words)
+    found = importer.client.ok("POST", f"/collections/{importer.collection}/query", {"vector": [1, 1, 1], "limit": 20})
+    assert sorted(hit["id"] for hit in found["results"]) == ["ant", "bee"]
+
+
 def test_members_beside_the_metadata_are_kept(importer):
     record = {"_id": "d7", "title": "Ants", "lang": "de", "text": "x", "metadata": {"lang": "en", "title": "Ants"}}
     said = importer.load("r.jsonl", jsonl(record))

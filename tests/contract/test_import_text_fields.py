@@ -3,6 +3,7 @@
 import io
 import json
 import subprocess
+from unittest.mock import ANY
 
 import numpy
 import pytest
@@ -39,7 +40,7 @@ def test_several_fields_stay_in_the_payload_and_have_weights(importer):
     assert fields_of(importer) == {"title": 3, "abstract": 1}
     assert (found(importer, "small worlds"), found(importer, "rare")) == (["p1"], ["p2", "p1"])
     texts = {"title": "Rare words", "abstract": "Few documents have them here."}
-    assert importer.payloads()["p2"] == texts | {"content": "\n\n".join(texts.values())}
+    assert importer.payloads()["p2"] == texts | {"content": "\n\n".join(texts.values()), "joined_crc32c": ANY}
     assert "warning" not in importer.run("r.jsonl", *BOTH)
 
 
@@ -70,7 +71,7 @@ def test_another_content_is_not_lost(importer):
     record = {"id": "a", "title": "Bees", "abstract": "Wax", "content": "text/html"}
     importer.load("r.jsonl", jsonl(record), *BOTH)
     kept = {"title": "Bees", "abstract": "Wax", "content": "Bees\n\nWax", "source_content": "text/html"}
-    assert importer.payloads() == {"a": kept}
+    assert importer.payloads() == {"a": kept | {"joined_crc32c": ANY}}
 
 
 def test_the_only_field_is_a_name_as_it_stands(importer):

@@ -9,6 +9,7 @@ import pytest
 from cluster_nodes import Cluster
 from document_library import Library, SwitchedModel, prose
 from embedding_server import embedding
+from importing import Importer, jsonl
 from model_server import providers_setting
 from scripted_http import eventually
 from spread_collections import groups_of
@@ -148,6 +149,19 @@ def test_what_has_no_text_or_is_refused_changes_nothing(docs, large):
     client.ok("DELETE", f"{docs.path}/snapshots/{snapshot}")
     docs.reembed("large")
     assert stored(docs)["bare"]["vector"] == large_vector("wasps")
+
+
+def test_joined_fields_are_embedded_as_they_are_now(node, tmp_path):
+    importer = Importer(node, tmp_path)
+    records = jsonl(*({"id": id_, "question": "Who dances?", "answer": "Bees"} for id_ in ("edited", "rewritten")))
+    fields = ("--text-field", "question", "--text-field", "answer")
+    importer.load("faq.jsonl", records, *fields, "--embedding-provider", "small")
+    docs = Library(node.client(), importer.collection)
+    for id_, payload in (("edited", {"answer": "Wasps"}), ("rewritten", {"content": "my own words"})):
+        docs.client.ok("POST", f"/qdrant{docs.path}/points/payload", {"points": [id_], "payload": payload})
+    docs.reembed("large")
+    expected = {"edited": large_vector("Wasps\nWho dances?"), "rewritten": large_vector("my own words")}
+    assert {id_: one["vector"] for id_, one in stored(docs).items()} == expected
 
 
 def test_a_collection_with_the_needed_name_is_left_alone(docs):

@@ -65,6 +65,17 @@ def test_the_mark_of_word_hashes_follows_the_vector(node):
     assert sorted(ids(client, "own", vector=[1, 1, 1, 1])) == ["a", "updated", "upserted"]
 
 
+def test_the_mark_follows_the_vector_on_qdrants_routes(node):
+    client, path = node.client(), "/qdrant/collections/own/points"
+    create(client, "own", OWN[:1], dimension=4)
+    for id_ in ("updated", "overwritten", "cleared"):
+        client.ok("POST", "/insert", {"collection": "own", "id": id_, "text": "sandals"})
+    client.ok("PUT", f"{path}/vectors", {"points": [{"id": "updated", "vector": [1, 2, 3, 4]}]})
+    client.ok("PUT", f"{path}/payload", {"points": ["overwritten"], "payload": {"n": 1}})
+    client.ok("POST", f"{path}/payload/clear", {"points": ["cleared"]})
+    assert sorted(ids(client, "own", vector=[1, 1, 1, 1])) == ["a", "updated"]
+
+
 @pytest.mark.parametrize("settings", [{}, {"embedding_provider": "bm25"}])
 def test_word_hashes_follow_their_text(node, settings):
     client = node.client()

@@ -163,7 +163,7 @@ outcome<void> importer::plan_collection(const std::deque<source_event>& first, b
   planned_fields_ = guesses ? guess_text_fields(summary_.layout, first) : summary_.layout.text_fields;
   if (dry_run) return {};
   auto made = target_collection(http_client(where_, client_), options_.collection)
-                  .create({dimension, metric, options_.embedding_provider, options_.language, summary_.layout.named_vectors, planned_fields_, guesses && !planned_fields_.empty()}, exported, warnings_);
+                  .create({dimension, metric, options_.embedding_provider, options_.language, summary_.layout.named_vectors, planned_fields_, guesses && !planned_fields_.empty(), options_.embed_missing && !summary_.layout.vector.empty()}, exported, warnings_);
   if (!made && !options_.embedding_provider.empty() && summary_.embeds_texts && summary_.dimension != 0)
     return command_failure(made.error().code, made.error().message + "; the source has vectors of dimension " + std::to_string(dimension) + " in " + summary_.layout.vector,
                            "omit --embedding-provider, or add --no-vector to embed the texts instead");

@@ -124,7 +124,7 @@ read_event record_reader::check(import_record& out) {
   if (out.has_text && !is_utf8(out.text)) return reject("its text is not UTF-8");
   if (!out.has_vectors() && (!layout_.vector.empty() || options_.follows_vectors)) {
     if (options_.reject_missing_vectors)
-      return reject("it has no vector, but other records have; --embed-missing lets the node embed its text");
+      return reject("it has no vector, but other records have; --embed-missing lets the node embed its text, and --embedding-provider none stores it without one");
     warn(options_.embeds_texts ? "without a vector of its own, the node embeds its text"
                                : "without a vector of its own, it is found by its words alone");
   }

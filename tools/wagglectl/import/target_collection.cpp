@@ -159,6 +159,8 @@ outcome<collection_facts> target_collection::declare(const new_collection& wante
   if (!provider.empty()) writer.member("embedding_provider", provider);
   if (exported && provider == exported->embedding_provider && !exported->vector_source.empty())
     writer.member("vector_source", exported->vector_source);
+  else if (wanted.has_own_vectors && !exported && provider.empty() && !has_default_model())
+    writer.member("vector_source", "client");
   const auto analysis = wanted_analysis(wanted.language, wanted.text_fields, exported ? exported->text_analysis : "");
   if (!analysis.empty()) writer.member_raw("text_analysis", analysis);
   if (exported) body += exported->members;

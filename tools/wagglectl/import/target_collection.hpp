@@ -39,6 +39,7 @@ struct new_collection {
   std::vector<named_vector_layout> named_vectors;  ///< they get the metric too
   weighted_fields text_fields;
   bool guesses_text_fields = false;  ///< a node that refuses them creates it without
+  bool has_own_vectors = false;      ///< said if texts without one may arrive first
 };
 
 /// The JSON of the `text_analysis` with which to create a collection, or "". `exported` is that of an export, or "".

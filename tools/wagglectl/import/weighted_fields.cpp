@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <charconv>
 
+#include "base/checksum.hpp"
 #include "base/text_out.hpp"
+#include "storage/text/text_fields.hpp"
 #include "tools/wagglectl/import/payload_builder.hpp"
 #include "tools/wagglectl/import/text_values.hpp"
 
@@ -119,9 +121,10 @@ void make_text_of_fields(const weighted_fields& fields, json_parser& parser, imp
     record.text = content.as_string();
   }
   record.has_text = !record.text.empty();
-  if (!record.has_text || !content.present()) return;
+  if (!record.has_text) return;
   const reader_options all_members;
   payload_builder without_text(all_members, record.text);
+  if (record.joins_fields) without_text.add(joined_content_mark, std::to_string(crc32c(record.text)));
   for (const auto member : payload->as_object())
     if (record.joins_fields || member.key != "content")
       without_text.add(member.key, json_value(member.value).to_text());

@@ -57,7 +57,7 @@ struct backup_context : backup_dependencies {
   std::optional<backup_copies> others;  ///< none on a single node, or if all nodes share the directory
   std::optional<remote_copies> remote;
   tenant_entries entries{node, book, limits, stopping};
-  backup_threads threads{node.rt, pool_kind::backup};
+  backup_threads threads{node.rt};
   reading_pace pace{backup.read_bytes_per_second_max, [this] { return has_no_core_left(node.rt); }};
 };
 

@@ -117,7 +117,7 @@ boost::asio::awaitable<void> backup_offsite::find_unsent() {
     std::erase_if(found, [this](const tenant_id& user) { return !with_.groups.leads(user); });
     return found;
   };
-  auto found = co_await run_on(with_.node.rt, pool_kind::long_work, std::move(look));
+  auto found = co_await run_in(with_.node.rt, work_class::maintenance, tenant_id{}, std::move(look));
   if (!found) co_return;
   const std::lock_guard guard(lock_);
   unsent_.merge(*found);

@@ -32,7 +32,7 @@ backup_reply<saved_points> backup_restorer::find_saved(tenant_context who, const
         return line_to(with_.node, of);
       };
       auto pin = [&view, &if_wanted] { return view->pin_past(if_wanted); };
-      if (const auto pinned = co_await run_on(with_.node.rt, pool_kind::long_work, std::move(pin)); !pinned) co_return pinned.error();
+      if (const auto pinned = co_await run_in(with_.node.rt, work_class::maintenance, who.tenant(), std::move(pin)); !pinned) co_return pinned.error();
     }
     view->end_when(stop);
     for (const auto& one : view->collections()) {

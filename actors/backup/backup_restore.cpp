@@ -243,7 +243,7 @@ backup_reply<restore_report> backup_restorer::bring_all_back(tenant_id user, sav
   if (!targets) co_return targets.error();
 
   auto open = [this, &from] { return from.open(with_.bounds); };
-  const auto reader = co_await run_on(with_.node.rt, pool_kind::long_work, std::move(open));
+  const auto reader = co_await run_in(with_.node.rt, work_class::maintenance, user, std::move(open));
   if (!reader) co_return reader.error();
   const auto is_skipped = [](const target& to) { return to.wanted && to.stays; };
   std::vector<result<void>> done(saved->size());

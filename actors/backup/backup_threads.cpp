@@ -12,7 +12,7 @@ bool has_no_core_left(runtime& rt) {
 }
 
 bool backup_threads::line::lets_in(place& one) {
-  constexpr std::size_t at_work_max = backup_pool_threads - 1;
+  constexpr std::size_t at_work_max = backup_slots - 1;
   const std::lock_guard guard(lock);
   std::set<tenant_id> busy;
   for (const auto* other : places)

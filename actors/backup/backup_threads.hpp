@@ -18,14 +18,14 @@ bool has_no_core_left(runtime& rt);
 
 class backup_threads {
  public:
-  backup_threads(runtime& rt, pool_kind pool) : rt_(rt), pool_(pool) {}
+  explicit backup_threads(runtime& rt) : rt_(rt) {}
 
-  /// Runs `fn()` as `run_on` does. `bytes`: of the files that it reads or writes. SHUTTING_DOWN when `stop` says so before its turn has come.
+  /// Runs `fn()` as `run_in` does. `bytes`: of the files that it reads or writes. SHUTTING_DOWN when `stop` says so before its turn has come.
   template <class F>
   boost::asio::awaitable<typename job_detail::outcome<F>::type> run(tenant_id whose, std::uint64_t bytes, F fn, const std::atomic<bool>& stop) {
     const auto mine = co_await take_turn(whose, bytes, stop);
     if (stop) co_return failure(ec::shutting_down);
-    co_return co_await run_on(rt_, pool_, std::move(fn));
+    co_return co_await run_in(rt_, work_class::backup, whose, std::move(fn));
   }
 
  private:
@@ -47,7 +47,6 @@ class backup_threads {
   /// Coroutines that a stop has cut off leave it when this is gone.
   const std::shared_ptr<line> line_ = std::make_shared<line>();
   runtime& rt_;
-  const pool_kind pool_;
 };
 
 }  // namespace waggle

@@ -19,7 +19,7 @@ boost::asio::awaitable<result<void>> publish_key_links(runtime& rt, std::filesys
                                                        object_store* bucket) {
   const cluster_folder folder(std::move(cluster_dir));
   auto add = [&folder] { return add_key_links_to_all(folder); };
-  const auto added = co_await run_on(rt, pool_kind::long_work, add);
+  const auto added = co_await run_in(rt, work_class::maintenance, tenant_id{}, add);
   if (bucket) {
     encrypted_bucket objects(rt, *bucket, folder.root());
     const auto sent = co_await objects.put_key_links();

@@ -68,12 +68,12 @@ backup_reply<std::shared_ptr<const native_base>> backup_files::base_of(backup_re
   auto again = open;
   // A small one is looked through before a thread of low priority has got a core.
   constexpr std::uint64_t small_bytes = 64u << 20;
-  const auto where = base->bytes < small_bytes ? pool_kind::blocking : pool_kind::long_work;
-  auto file = co_await run_on(with_.node.rt, where, std::move(open));
+  const auto where = base->bytes < small_bytes ? work_class::read : work_class::maintenance;
+  auto file = co_await run_in(with_.node.rt, where, about.user, std::move(open));
   if (!file) {
     // Another node may have it, or a good copy of it.
     if (const auto whole = co_await have_whole(*base); !whole) co_return whole.error();
-    file = co_await run_on(with_.node.rt, where, std::move(again));
+    file = co_await run_in(with_.node.rt, where, about.user, std::move(again));
   }
   if (!file) co_return file.error();
   about.base_id = base->id;
@@ -94,7 +94,7 @@ backup_reply<backup_files::files> backup_files::files_of_upload(backup_record& a
     auto file = open_native_file(list.paths.front(), {with_.bounds.payload_bytes_max, true, with_.bounds.unpacked_bytes_max});
     return file ? std::optional(std::move(*file)) : result<std::optional<native::file>>(file.error());
   };
-  const auto file = co_await run_on(with_.node.rt, pool_kind::long_work, std::move(look));
+  const auto file = co_await run_in(with_.node.rt, work_class::maintenance, about.user, std::move(look));
   if (!file) co_return file.error();
   if (!*file || (*file)->base_id().empty()) co_return list;
   const auto all = co_await catalog_.list(about.user);

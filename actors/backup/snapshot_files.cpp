@@ -210,7 +210,7 @@ backup_reply<void> snapshot_files::build_and_swap(const snapshot_upload& given, 
                                                   backup_work& mine) {
   const auto user = mine.who.tenant();
   auto open = [this, &given] { return open_upload(given.file, with_.bounds); };
-  const auto opened = co_await run_on(with_.node.rt, pool_kind::long_work, std::move(open));
+  const auto opened = co_await run_in(with_.node.rt, work_class::maintenance, user, std::move(open));
   if (!opened) co_return opened.error();
   auto config = saved.config;
   const auto aside = co_await with_.entries.build_aside(user, std::move(config));

@@ -110,7 +110,7 @@ tenant_entries::reply<void> tenant_entries::pour(archive_reader& reader, const c
   for (bool ended = false; !ended;) {
     if (watch.stopped()) co_return failure(ec::shutting_down);
     auto next = [&reader] { return reader.next(); };
-    auto part = co_await run_on(node_.rt, pool_kind::long_work, std::move(next));
+    auto part = co_await run_in(node_.rt, work_class::maintenance, aside ? aside->owner : tenant_id{}, std::move(next));
     if (!part && part.error().code == ec::queue_full) {
       co_await sleep_for(between_attempts);
       continue;

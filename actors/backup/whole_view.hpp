@@ -14,7 +14,7 @@ inline boost::asio::awaitable<result<tenant_view>> take_whole_view(const node_se
   // It waits for the restore of a snapshot. `pin` refuses one that takes longer.
   const auto until_us = node.time.steady_us() + (at ? 0 : 20'000'000);
   const auto restoring = [](const viewed_collection& one) { return one.record.restoring(); };
-  constexpr std::chrono::milliseconds pause(100);
+  constexpr std::chrono::milliseconds pause(10);
   auto view = co_await run_blocking(node.rt, take);
   while (view && std::ranges::any_of(view->collections(), restoring) && node.time.steady_us() < until_us && !node.rt.stopping()) {
     co_await sleep_for(pause);
@@ -22,7 +22,7 @@ inline boost::asio::awaitable<result<tenant_view>> take_whole_view(const node_se
   }
   if (!view || (!view->has_spread() && std::ranges::none_of(view->collections(), restoring))) co_return view;
   auto pin = [&] { return view->pin(node.pin_shards); };
-  if (const auto pinned = co_await run_on(node.rt, pool_kind::long_work, std::move(pin)); !pinned) co_return pinned.error();
+  if (const auto pinned = co_await run_in(node.rt, work_class::maintenance, owner.tenant(), std::move(pin)); !pinned) co_return pinned.error();
   co_return view;
 }
 

@@ -177,7 +177,7 @@ database::reply<std::shared_ptr<const collection_reader>> database::open(call_co
   if (const auto to = known_tenants().find(scope.who().tenant()); to != known_tenants().end())
     reader = ask_now<opened>(rt_, to->second, message);
   if (!reader) reader = co_await ask_tenant<opened>(scope, std::move(message));
-  if (*reader && (**reader)->record().restoring()) reader = co_await open_restored(scope, name, views);
+  if (*reader && !is_readable((**reader)->record())) reader = co_await open_restored(scope, name, views);
   if (!*reader) co_return reader->error();
   if (views && !begin_segment_reads(scope, ***reader)) co_return segment_reads::refusal();
   scope.saw_collection(name);

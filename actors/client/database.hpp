@@ -41,6 +41,8 @@ class database {
   runtime& rt() const { return rt_; }
   const embedder& providers() const { return embeddings_; }
   bool all_speak(std::uint32_t version) const;
+  /// Whether the entries of large work are to be small, because other tenants would wait for them.
+  bool bounds_entries() const;
   std::size_t writes_in_flight() const { return pressure_->in_flight(); }
   std::uint64_t writes_stalled() const { return pressure_->stalled; }
 
@@ -108,7 +110,7 @@ class database {
       if (!stopped || scope.deadline_ms() <= 0) co_return done;
     }
     auto whole = [&run_for] { return run_for(std::numeric_limits<std::int64_t>::max()); };
-    auto done = co_await run_long_job(rt_, scope.who().tenant(), std::move(whole));
+    auto done = co_await run_in(rt_, work_class::query, scope.who().tenant(), std::move(whole));
     if (scope.segments().met_damage()) co_return segment_reads::refusal();
     co_return reply(std::move(done));
   }
@@ -120,13 +122,13 @@ class database {
       if (!scope.request_key().empty()) scope.fingerprint();  // that reads all of it, too
       return fn();
     };
-    co_return co_await run_long_job(rt_, scope.who().tenant(), std::move(read), long_kind::intake);
+    co_return co_await run_decoding(rt_, scope.who().tenant(), std::move(read));
   }
   /// Work that may read the disk, on the blocking pool; `fn` returns result<T>.
   template <class F>
   auto read_disk(call_context& scope, F fn) -> boost::asio::awaitable<std::invoke_result_t<F&>> {
     if (scope.reads_elsewhere()) return with_other_nodes(scope, std::move(fn));
-    return run_blocking(rt_, std::move(fn));
+    return run_blocking(rt_, scope.who().tenant(), std::move(fn));
   }
 
  private:
@@ -150,6 +152,8 @@ class database {
   reply<write_outcome> submit_when_free(call_context& scope, std::string name, std::shared_ptr<write_command> command);
   /// Proposes steps until the collection's task has ended, or only `spare_ms` of the call are left.
   reply<void> finish_snapshot_task(call_context& scope, const std::string& name, int spare_ms);
+  /// Its points are whole, now or in a held snapshot.
+  bool is_readable(const collection_record& record) const;
   /// Waits until the reader shows no partly restored points.
   reply<std::shared_ptr<const collection_reader>> open_restored(call_context& scope, const std::string& name, bool views);
   /// When the room that it needs was promised to shards, they give it back.

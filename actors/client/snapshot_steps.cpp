@@ -6,20 +6,28 @@
 #include "actors/protocol/write_command.hpp"
 #include "actors/runtime/spare_memory.hpp"
 #include "storage/apply/snapshot_task.hpp"
+#include "storage/format_gate.hpp"
 
 namespace waggle {
 namespace {
 constexpr std::chrono::milliseconds busy_collection_pause(100);
 }  // namespace
 
+bool database::bounds_entries() const { return node_.bounds_entries() && all_speak(format_gate::release_0_3); }
+
+bool database::is_readable(const collection_record& record) const {
+  return !record.restoring() || (record.writing() && held_snapshot_of(node_.kv, record.owner, record.id));
+}
+
 database::reply<void> database::finish_snapshot_task(call_context& scope, const std::string& name, int spare_ms) {
-  constexpr std::uint64_t steps_per_flush = 16;
+  const bool bounded = bounds_entries();
+  const std::uint64_t steps_per_flush = bounded ? 128 : 16;
   const auto reader = co_await open_as_is(scope, name, false);
   if (!reader) co_return reader.error();
   for (std::uint64_t step = 1; scope.deadline_ms() > spare_ms;) {
     pause_keeping_pages();
     auto command = std::make_shared<write_command>();
-    command->ops.emplace_back(task_step((*reader)->record(), step));
+    command->ops.emplace_back(task_step((*reader)->record(), step, bounded));
     const auto done = co_await send_write(scope, name, std::move(command));
     // A 429 would tell the client that nothing is committed.
     if (!done && done.error().code == ec::queue_full) {
@@ -78,7 +86,7 @@ database::reply<write_outcome> database::submit_snapshot(call_context& scope, st
     if (!reader && reader.error().code != ec::collection_not_found) co_return reader.error();
     if (!reader || (*reader)->record().spread) co_return co_await send_write(scope, name, std::move(command));
     // It may be this request's own task, from an earlier attempt.
-    if ((*reader)->record().task) continue;
+    if ((*reader)->record().task && !(*reader)->record().has_staged_write()) continue;
     wanted.as_of_ms = node_.time.unix_ms();
     snapshot_planner plan(node_.kv, tenant_keyspace(scope.who()), (*reader)->record(), wanted);
     result<void> planned;
@@ -107,7 +115,7 @@ database::reply<std::shared_ptr<const collection_reader>> database::open_restore
   constexpr std::chrono::milliseconds pause(20);
   while (true) {
     auto reader = co_await open_as_is(scope, name, views);
-    if (!reader || !(*reader)->record().restoring()) co_return reader;
+    if (!reader || is_readable((*reader)->record())) co_return reader;
     // Loaded shards show the collection as it was before the restore.
     if (views && (*reader)->has_views() && !(*reader)->is_late()) co_return reader;
     if (scope.deadline_ms() <= 2 * pause.count() || rt_.stopping()) break;

@@ -48,7 +48,7 @@ tenant_roll::reply<std::vector<tenant_roll::line>> tenant_roll::page_of(chosen w
     if (auto visited = visit_accounts(kv, after, visit); !visited) return visited.error();
     return lines;
   };
-  co_return co_await run_on(rt_, pool_kind::long_work, std::move(work));
+  co_return co_await run_in(rt_, work_class::maintenance, tenant_id{}, std::move(work));
 }
 
 tenant_roll::reply<std::vector<tenant_roll::news>> tenant_roll::with_news() {
@@ -62,12 +62,12 @@ tenant_roll::reply<std::vector<tenant_roll::news>> tenant_roll::with_news() {
     if (auto visited = visit_accounts(kv, std::nullopt, visit); !visited) return visited.error();
     return found;
   };
-  co_return co_await run_on(rt_, pool_kind::long_work, std::move(work));
+  co_return co_await run_in(rt_, work_class::maintenance, tenant_id{}, std::move(work));
 }
 
 tenant_roll::reply<std::optional<frozen_usage>> tenant_roll::freeze(tenant_id tenant) {
   auto work = [&kv = kv_, tenant] { return freeze_usage(kv, tenant); };
-  co_return co_await run_on(rt_, pool_kind::long_work, std::move(work));
+  co_return co_await run_in(rt_, work_class::maintenance, tenant_id{}, std::move(work));
 }
 
 tenant_roll::reply<tenant_roll::held_collections> tenant_roll::reported(tenant_id tenant, const tenant_record& account) {
@@ -112,7 +112,7 @@ tenant_roll::reply<tenant_roll::idle_page> tenant_roll::idle_of(chosen which, st
     if (page.tenants.size() < most && collections < report_collections_max) page.last.reset();
     return page;
   };
-  co_return co_await run_on(rt_, pool_kind::long_work, std::move(work));
+  co_return co_await run_in(rt_, work_class::maintenance, tenant_id{}, std::move(work));
 }
 
 tenant_roll::reply<tenant_roll::sums> tenant_roll::sums_of(chosen which) {
@@ -127,7 +127,7 @@ tenant_roll::reply<tenant_roll::sums> tenant_roll::sums_of(chosen which) {
     if (auto visited = visit_accounts(kv, std::nullopt, visit); !visited) return visited.error();
     return all;
   };
-  co_return co_await run_on(rt_, pool_kind::long_work, std::move(work));
+  co_return co_await run_in(rt_, work_class::maintenance, tenant_id{}, std::move(work));
 }
 
 tenant_roll::reply<tenant_roll::sums> tenant_roll::totals() {

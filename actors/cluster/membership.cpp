@@ -112,7 +112,7 @@ membership::reply<proven_text> membership::admit(proven_text request, std::strin
     if (!evicted) co_return evicted.error();
   }
   for (const auto& m : status().members())  // one at a time; the token stays good
-    if (!m.votes) {
+    if (!m.has_joined()) {
       const auto number = std::to_string(m.id);
       co_return failure(ec::not_ready, "Node " + number + " is still joining, and nodes join one at a time. If it is permanently lost, run: wagglectl remove " + number);
     }
@@ -323,6 +323,7 @@ boost::asio::awaitable<void> membership::register_self() {
   now.version = with_.version;
   now.speaks = peer_wire::speaks;
   now.doubt_us = with_.doubt_us;
+  now.zone = with_.zone;
   now.certificate = first_certificate(with_.identity.certificates);
   if (now.joined_ms == 0) now.joined_ms = with_.time.unix_ms();
   if ((known.version > 0 && now == known.member) || known.member.removed) co_return with_.registered();

@@ -39,6 +39,7 @@ class membership {
     warm_replicas& warm;
     std::string shared_token;  ///< of cluster.join_secret, which admits any number of nodes; "" without one
     std::shared_ptr<handover_gate> handovers;
+    std::string zone = {};
   };
   template <class T>
   using reply = boost::asio::awaitable<result<T>>;

@@ -91,7 +91,7 @@ move_witness::objection move_witness::look_at_group(const tenant_move& move, gro
   }
   // After the step: from then on the group takes in nobody.
   const auto members = status.members();
-  const auto belongs = [&](const group_member& m) { return m.votes && std::ranges::binary_search(nodes, m.id); };
+  const auto belongs = [&](const group_member& m) { return m.has_joined() && std::ranges::binary_search(nodes, m.id); };
   co_return members.size() == nodes.size() && std::ranges::all_of(members, belongs) ? "" : "sees a membership change in " + shard_name(id);
 }
 

@@ -5,6 +5,7 @@
 #include "actors/cluster/group_changes.hpp"
 #include "actors/protocol/peer_wire.hpp"
 #include "cluster/control/added_groups.hpp"
+#include "cluster/control/tenant_balance.hpp"
 #include "storage/format_gate.hpp"
 
 namespace waggle {
@@ -29,10 +30,11 @@ cluster_view placer::view() const {
   for (auto& group : now.groups) group.placement = with_.placements.find(group.id);
   now.balance = with_.placements.balance();
   now.admitting = members.admitting();
-  for (const auto& m : members.book().all()) now.nodes[m.id] = {m.removed, m.draining, members.lines().reaches(m.id), members.lines().heard_us(m.id)};
+  for (const auto& m : members.book().all()) now.nodes[m.id] = {m.removed, m.draining, members.lines().reaches(m.id), members.lines().heard_us(m.id), m.zone};
   now.nodes[self()].reachable = true;  // also before it has a record
-  now.groups_added = static_cast<std::uint32_t>(now.groups.size()) - groups().hashed();
-  now.tenants_pending = now.groups_added > 0 && now.balance && now.balance->since_ms != tenants_balanced_ms_;
+  now.hashed = groups().hashed();
+  now.supports_standbys = members.who_lacks(format_gate::release_0_3) == 0 && format_gate::allows(format_gate::release_0_3);
+  now.tenants_pending = may_move_tenants(now.hashed, now.groups.size()) && now.balance && now.balance->since_ms != tenants_balanced_ms_;
   now.keeps_replicas = keeps_replicas_;
   if (now.groups.size() != groups().size()) return view();  // the records may name a group that was added meanwhile
   return now;

@@ -62,7 +62,7 @@ std::size_t state_comparison::voters_to_ask(const group_set::group& group) const
   const auto members = group.status->members();
   auto& lines = with_.members.lines();
   return static_cast<std::size_t>(std::count_if(members.begin(), members.end(), [&](const auto& m) {
-    return m.votes && (m.id == self() || (lines.reaches(m.id) && lines.speaks(m.id) >= speaks_of_digests));
+    return m.has_joined() && (m.id == self() || (lines.reaches(m.id) && lines.speaks(m.id) >= speaks_of_digests));
   }));
 }
 
@@ -88,7 +88,7 @@ boost::asio::awaitable<std::optional<std::map<std::uint64_t, std::string>>> stat
   w.fixed(group.id.value);
   w.fixed(index);
   auto members = group.status->members();
-  std::erase_if(members, [this](const auto& m) { return !m.votes || !with_.members.lines().reaches(m.id); });
+  std::erase_if(members, [this](const auto& m) { return !m.has_joined() || !with_.members.lines().reaches(m.id); });
   std::map<std::uint64_t, std::string> told;
   std::size_t answered = 0;
   const auto ask_one = [&](const group_member& m) -> boost::asio::awaitable<void> {
@@ -113,7 +113,7 @@ boost::asio::awaitable<std::optional<std::map<std::uint64_t, std::string>>> stat
 boost::asio::awaitable<void> state_comparison::settle(const group_set::group& group, const std::map<std::uint64_t, std::string>& digests) {
   compared_.add(1);
   const auto members = group.status->members();
-  const auto voters = static_cast<std::size_t>(std::count_if(members.begin(), members.end(), [](const auto& m) { return m.votes; }));
+  const auto voters = static_cast<std::size_t>(std::count_if(members.begin(), members.end(), [](const auto& m) { return m.has_joined(); }));
   const comparison done{with_.time.unix_ms(), outside_majority(digests, voters)};
   std::vector<operation> record{put_comparison(group.id, done)};
   static_cast<void>(co_await with_.records.write(std::move(record), false));
@@ -144,7 +144,7 @@ state_comparison::reply<std::string> state_comparison::digest(std::string questi
     if (!digest) return digest.error();
     return std::string(digest->begin(), digest->end()) + lost;
   };
-  co_return co_await run_on(with_.rt, pool_kind::long_work, std::move(work));
+  co_return co_await run_in(with_.rt, work_class::maintenance, tenant_id{}, std::move(work));
 }
 
 std::uint64_t state_comparison::whom_to_copy(const group_set::group& group) const {
@@ -153,7 +153,7 @@ std::uint64_t state_comparison::whom_to_copy(const group_set::group& group) cons
   const auto last = with_.book.find(group.id);
   for (const auto& m : group.status->members()) {
     const bool differs = last && std::binary_search(last->differ.begin(), last->differ.end(), m.id);
-    if (m.votes && m.id != self() && !differs && with_.members.lines().reaches(m.id)) return m.id;
+    if (m.has_joined() && m.id != self() && !differs && with_.members.lines().reaches(m.id)) return m.id;
   }
   return 0;
 }

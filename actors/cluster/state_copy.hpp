@@ -17,6 +17,7 @@
 #include "actors/runtime/async_semaphore.hpp"
 #include "actors/runtime/task_group.hpp"
 #include "metrics/metrics.hpp"
+#include "storage/apply/annex.hpp"
 #include "storage/kv/kv_store.hpp"
 
 namespace waggle {
@@ -26,7 +27,7 @@ class state_copy {
   /// `exchange`: puts the copy of a group in place, other than group 0. `restart`: called when there is one of group 0, for the next start to take
   /// over. `bytes_per_second`: of copies that this node fetches.
   using exchange_group = std::function<boost::asio::awaitable<void>(group_id)>;
-  state_copy(runtime& rt, peer_rpc& lines, std::uint32_t groups, std::filesystem::path node_directory, std::uint64_t bytes_per_second,
+  state_copy(runtime& rt, peer_rpc& lines, group_hash groups, std::filesystem::path node_directory, std::uint64_t bytes_per_second,
              exchange_group exchange, std::function<void()> restart, metric_registry& metrics)
       : rt_(rt),
         lines_(lines),
@@ -73,7 +74,7 @@ class state_copy {
 
   runtime& rt_;
   peer_rpc& lines_;
-  const std::uint32_t groups_;
+  const group_hash groups_;
   const std::filesystem::path directory_;
   const std::uint64_t bytes_per_second_;
   const exchange_group exchange_;

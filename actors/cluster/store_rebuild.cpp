@@ -83,7 +83,7 @@ boost::asio::awaitable<result<fetched_group>> store_rebuild::fetch(group_id grou
 
 boost::asio::awaitable<result<std::vector<fetched_group>>> store_rebuild::fetch_all() {
   std::vector<fetched_group> groups;
-  for (std::uint32_t number = 0, count = with_.hashed_groups; number < count; ++number) {
+  for (std::uint32_t number = 0, count = with_.hashed_groups.count; number < count; ++number) {
     const auto one = co_await fetch(group_id(number));
     if (!one) co_return one.error();
     groups.push_back(*one);

@@ -10,6 +10,7 @@
 
 #include "actors/cluster/state_copy.hpp"
 #include "cluster/control/store_replacement.hpp"
+#include "storage/apply/annex.hpp"
 
 namespace waggle {
 
@@ -22,7 +23,7 @@ class store_rebuild {
     state_copy& snapshots;
     const task_group& tasks;
     std::filesystem::path node_directory;
-    std::uint32_t hashed_groups;
+    group_hash hashed_groups;
     std::chrono::milliseconds patience;  ///< for a group to elect a leader
   };
   explicit store_rebuild(parts with) : with_(std::move(with)) {}

@@ -12,7 +12,7 @@ constexpr std::int64_t join_gap_us = 4'000'000;
 boost::asio::awaitable<result<std::vector<planned_tenant_move>>> tenant_balancer::plan() {
   constexpr std::size_t page_size = limits::list_page_items_max;
   std::vector<tenant_size> tenants;
-  if (with_.groups.size() == with_.groups.hashed()) co_return std::vector<planned_tenant_move>();
+  if (!may_move_tenants(with_.groups.hashed(), with_.groups.size())) co_return std::vector<planned_tenant_move>();
   for (std::optional<tenant_id> after;;) {
     const auto lines = co_await with_.roll.page(after, page_size);
     if (!lines) co_return lines.error();
@@ -25,7 +25,13 @@ boost::asio::awaitable<result<std::vector<planned_tenant_move>>> tenant_balancer
     if (lines->size() < page_size) break;
     after = lines->back().tenant;
   }
-  auto work = [&] { return plan_tenant_moves(std::move(tenants), with_.groups.size()); };
+  auto work = [&] {
+    auto moves = plan_tenant_moves(std::move(tenants), with_.groups.size());
+    // The hash has spread the others evenly enough.
+    if (with_.groups.size() == with_.groups.hashed().count)
+      std::erase_if(moves, [](const auto& one) { return one.from != group_id{}; });
+    return moves;
+  };
   co_return co_await run_blocking(with_.rt, work);
 }
 

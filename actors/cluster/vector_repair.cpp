@@ -33,7 +33,7 @@ boost::asio::awaitable<result<std::string>> vector_repair::answer(std::string re
     }
     return reply;
   };
-  co_return co_await run_on(rt_, pool_kind::long_work, read);
+  co_return co_await run_in(rt_, work_class::maintenance, tenant_id{}, read);
 }
 
 task_group::task vector_repair::repair_damaged() {
@@ -59,7 +59,7 @@ task_group::task vector_repair::repair_damaged() {
 
 boost::asio::awaitable<bool> vector_repair::end_quarantines() {
   auto list = [this] { return quarantined_records(kv_).marks(); };
-  const auto marks = co_await run_on(rt_, pool_kind::long_work, list);
+  const auto marks = co_await run_in(rt_, work_class::maintenance, tenant_id{}, list);
   if (!marks) co_return false;
   bool settled = true;
   std::set<std::pair<tenant_id, collection_id>> left;
@@ -78,7 +78,7 @@ boost::asio::awaitable<bool> vector_repair::end_quarantines() {
     if (tasks_.cancelled()) co_return false;
     if (sound) {
       auto unmark = [&] { return quarantined_records(kv_).unmark(mark.first, mark.second); };
-      const auto unmarked = co_await run_on(rt_, pool_kind::long_work, unmark);
+      const auto unmarked = co_await run_in(rt_, work_class::maintenance, tenant_id{}, unmark);
       if (!unmarked) settled = false;
       logged_history_.erase(mark.first);
     }
@@ -102,7 +102,7 @@ boost::asio::awaitable<bool> vector_repair::report(std::string shard, char kind)
                 {{"tenant", to_string(key.owner)}, {"collection", to_string(key.collection)}, {"in", where}});
     return in_use;
   };
-  const auto reported = co_await run_on(rt_, pool_kind::long_work, work);
+  const auto reported = co_await run_in(rt_, work_class::maintenance, tenant_id{}, work);
   co_return !reported || *reported;
 }
 
@@ -114,7 +114,7 @@ boost::asio::awaitable<bool> vector_repair::repair(std::string shard, std::optio
     auto find = [&] {
       return kind ? quarantined_records(kv_).keys(shard, *kind, after) : value_sharing(kv_).damaged_keys(shard, after);
     };
-    auto keys = co_await run_on(rt_, pool_kind::long_work, find);
+    auto keys = co_await run_in(rt_, work_class::maintenance, tenant_id{}, find);
     if (!keys) co_return false;
     if (keys->empty()) break;
     if (!rpc_) co_return false;
@@ -158,7 +158,7 @@ task_group::task vector_repair::repair_from(std::uint64_t member, std::vector<st
     }
     keys = std::move(left);
   };
-  static_cast<void>(co_await run_on(rt_, pool_kind::long_work, patch));
+  static_cast<void>(co_await run_in(rt_, work_class::maintenance, tenant_id{}, patch));
 }
 
 }  // namespace waggle

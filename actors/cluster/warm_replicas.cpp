@@ -40,30 +40,6 @@ std::shared_ptr<void> hold_flag(bool& flag) {
   flag = true;
   return {&flag, [](bool* held) { *held = false; }};
 }
-
-struct fetch_step_task final : blocking_pool::task {
-  fetch_step_task(std::shared_ptr<segment_fetch> of, result<std::string> received, const std::atomic<bool>& stopping,
-                  std::shared_ptr<answers<std::string>> to)
-      : transfer(std::move(of)),
-        body(std::move(received)),
-        cancel(stopping),
-        owed(std::move(to), 0, ec::shutting_down) {}
-
-  void run() override {
-    result<std::string> next;
-    try {
-      next = transfer->step(body, cancel);
-    } catch (const std::exception& thrown) {
-      next = failure::internal(thrown.what());
-    }
-    owed.give(std::move(next));
-  }
-
-  std::shared_ptr<segment_fetch> transfer;
-  result<std::string> body;
-  const std::atomic<bool>& cancel;
-  owed_answer<std::string> owed;
-};
 }  // namespace
 
 warm_replicas::warm_replicas(parts with)
@@ -85,7 +61,6 @@ void warm_replicas::start() {
 void warm_replicas::stop() {
   tasks_.cancel();
   stopping_ = true;
-  thread_.stop();
 }
 
 shard_replica warm_replicas::replica_of(const tenant_context& who, const shard_key& key) const {
@@ -394,14 +369,10 @@ task_group::task warm_replicas::fetch_pending() {
   }
 }
 
-warm_replicas::reply<std::string> warm_replicas::step(std::shared_ptr<segment_fetch> transfer,
+warm_replicas::reply<std::string> warm_replicas::step(tenant_id owner, std::shared_ptr<segment_fetch> transfer,
                                                       result<std::string> body) {
-  const auto stepped = std::make_shared<answers<std::string>>(1);
-  const auto queued =
-      thread_.submit(std::make_unique<fetch_step_task>(std::move(transfer), std::move(body), stopping_, stepped));
-  if (!queued) co_return queued.error();
-  co_await completion::wait(stepped, completion::no_deadline);
-  co_return stepped->take_one(ec::shutting_down);
+  auto work = [this, &transfer, &body] { return transfer->step(body, stopping_); };
+  co_return co_await run_in(with_.node.rt, work_class::bulk, owner, work);
 }
 
 warm_replicas::reply<void> warm_replicas::fetch(shard_key key, wait_time lag) {
@@ -432,13 +403,13 @@ warm_replicas::reply<void> warm_replicas::fetch(shard_key key, wait_time lag) {
     const std::uint64_t bytes = body ? body->size() : 0;
     received_bytes_.add(bytes);
     const std::string offer = body && request.empty() ? *body : std::string();
-    auto stepping = step(transfer, std::move(body));
+    auto stepping = step(key.owner, transfer, std::move(body));
     auto next = co_await std::move(stepping);
     // Under steady writes a follower is behind every new offer, so it has to catch up with this one.
     if (!next && next.error().code == ec::not_ready && !offer.empty() && lag.count() > 0) {
       co_await tasks_.sleep(lag);
       transfer = std::make_shared<segment_fetch>(replica_of(*who, key), *with_.node.memory);
-      auto again = step(transfer, offer);
+      auto again = step(key.owner, transfer, offer);
       next = co_await std::move(again);
     }
     if (!next) co_return next.error();

@@ -10,7 +10,6 @@
 #include "actors/protocol/groups.hpp"
 #include "actors/protocol/peer_rpc.hpp"
 #include "actors/protocol/services.hpp"
-#include "actors/runtime/blocking_pool.hpp"
 #include "actors/runtime/task_group.hpp"
 #include "metrics/metrics.hpp"
 
@@ -91,7 +90,7 @@ class warm_replicas {
   task_group::task fetch_pending();
   /// Fails like `segment_fetch::step`. A store that is behind the leader's offer gets `lag` to catch up.
   reply<void> fetch(shard_key key, wait_time lag);
-  reply<std::string> step(std::shared_ptr<segment_fetch> transfer, result<std::string> body);
+  reply<std::string> step(tenant_id owner, std::shared_ptr<segment_fetch> transfer, result<std::string> body);
   task_group::task load(std::map<shard_key, std::uint64_t> collections);
   boost::asio::awaitable<ec> open(tenant_context who, std::string name);
   shard_replica replica_of(const tenant_context& who, const shard_key& key) const;
@@ -105,7 +104,6 @@ class warm_replicas {
   std::atomic<std::uint64_t> rescans_{0};
   std::atomic<bool> stopping_{false};
   /// On the build pool, each chunk could wait for a whole build.
-  blocking_pool thread_{"segments", 1, 1, blocking_pool::rank::bulk};
 
   // Only the tasks use these.
   std::map<std::uint64_t, feed> feeds_;

@@ -273,7 +273,7 @@ cluster_calls::reply<std::string> cluster_calls::do_work(const question& q) {
     }
     return text;
   };
-  co_return co_await run_on(rt_, pool_kind::blocking, std::move(work));
+  co_return co_await run_in(rt_, work_class::read, tenant_id{}, std::move(work));
 }
 
 cluster_calls::reply<std::string> cluster_calls::unpack_here(const question& q) {

@@ -166,7 +166,7 @@ cluster_keeper::reply<void> cluster_keeper::save_control(running& mine) {
     manifest.records = all.size();
     return {};
   };
-  co_return co_await run_on(with_.node.rt, pool_kind::long_work, std::move(save));
+  co_return co_await run_in(with_.node.rt, work_class::maintenance, tenant_id{}, std::move(save));
 }
 
 cluster_keeper::reply<void> cluster_keeper::finish(running& mine) {

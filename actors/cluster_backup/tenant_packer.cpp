@@ -10,20 +10,21 @@
 #include "storage/apply/records.hpp"
 #include "storage/backup/native_writer.hpp"
 #include "storage/log/operation.hpp"
+#include "storage/format_gate.hpp"
 
 namespace waggle {
 namespace {
-constexpr auto own_pool = pool_kind::cluster_backup;  ///< all that takes long: tenants' own work and restores find theirs free
+constexpr auto own_pool = work_class::backup;  ///< all that takes long: tenants' own work and restores find theirs free
 
 saved_account account_of(const tenant_record& record) {
   const auto& used = record.now.total;
-  return {record.month, record.month_requests, used.api_requests, used.search_count, used.cpu_us, used.bytes_in, used.bytes_out, used.models};
+  return {record.month, record.month_requests, used.api_requests, used.search_count, used.cpu_us, used.bytes_in, used.bytes_out, used.models, used.total_cpu_us};
 }
 
 result<saved_tenant> write_file(const node_services& node, const std::string& backup, const tenant_context& who, const std::filesystem::path& into,
                                 const work_watch& watch) {
   const auto& tenant = who.tenant();
-  auto view = tenant_view::take(node.kv, who, node.time.unix_ms());
+  auto view = tenant_view::take_between_writes(node.kv, who, node.time.unix_ms());
   if (!view) return view.error();
   if (const auto pinned = view->pin(node.pin_shards); !pinned) return pinned.error();
   saved_tenant out;
@@ -134,7 +135,7 @@ tenant_packer::reply<saved_tenant> tenant_packer::pack(std::string backup, tenan
     }
     return why;
   };
-  co_return co_await run_on(with_.node.rt, own_pool, std::move(write));
+  co_return co_await run_in(with_.node.rt, own_pool, tenant_id{}, std::move(write));
 }
 
 tenant_packer::reply<void> tenant_packer::unpack(std::string backup, saved_tenant saved, std::filesystem::path from) {
@@ -155,10 +156,10 @@ tenant_packer::reply<void> tenant_packer::bring_collections(const saved_tenant& 
     hashed.hash = true;
     return contents_of(archive_reader::open({from}, hashed), with_.stop);
   };
-  const auto all = co_await run_on(with_.node.rt, own_pool, std::move(read));
+  const auto all = co_await run_in(with_.node.rt, own_pool, tenant_id{}, std::move(read));
   if (!all) co_return all.error();
   auto open = [this, from] { return archive_reader::open({from}, with_.bounds); };
-  const auto reader = co_await run_on(with_.node.rt, pool_kind::long_work, std::move(open));
+  const auto reader = co_await run_in(with_.node.rt, work_class::maintenance, saved.tenant, std::move(open));
   if (!reader) co_return reader.error();
   for (const auto& one : *all)
     if (const auto brought = co_await bring_one(*who, saved, **reader, one); !brought) co_return brought;
@@ -190,7 +191,7 @@ tenant_packer::reply<void> tenant_packer::bring_one(tenant_context who, const sa
   if (!there) co_return there.error();
   if (*there) {
     auto compare = is_like_saved(**there);
-    const auto same = co_await run_on(with_.node.rt, own_pool, std::move(compare));
+    const auto same = co_await run_in(with_.node.rt, own_pool, tenant_id{}, std::move(compare));
     if (!same) co_return same.error();
     if (*same) {
       if (const auto passed = co_await entries_.pour(reader, nullptr, with_.stop); !passed) co_return passed;
@@ -206,7 +207,7 @@ tenant_packer::reply<void> tenant_packer::bring_one(tenant_context who, const sa
   if (const auto filled = co_await entries_.pour(reader, &*aside, with_.stop); !filled) co_return filled;
   if (!with_.book.groups().leads(saved.tenant)) co_return failure(ec::not_ready, "The tenant's leader has changed; retry");
   auto compare = is_like_saved(*aside);
-  const auto same = co_await run_on(with_.node.rt, own_pool, std::move(compare));
+  const auto same = co_await run_in(with_.node.rt, own_pool, tenant_id{}, std::move(compare));
   if (!same) co_return same.error();
   if (!*same) co_return failure(ec::invalid_backup, "Collection '" + name + "': the restored points differ from those in the backup");
   const tenant_entries::belongings with{one.notes, one.ttl_seconds, one.aliases};
@@ -241,6 +242,7 @@ tenant_packer::reply<void> tenant_packer::bring_usage(const std::string& backup,
   ledger then(with_.node, with_.book.groups(), before), later(with_.node, with_.book.groups(), month);
   count_reads_op first{{{saved.tenant, used.searches, used.requests - in_month, used.cpu_us, used.bytes_in, used.bytes_out}}};
   if (with_.node.all_speak(peer_wire::models_since)) first.lines.front().models = used.models;
+  if (with_.node.all_speak(format_gate::release_0_3)) first.lines.front().total_cpu_us = used.total_cpu_us;
   const auto first_id = usage_entry(backup, saved.tenant, "before");
   auto entered = co_await then.enter_reads(group, std::move(first), first_id);
   if (!entered || !entered->ids.empty()) co_return entered ? moved : entered.error();

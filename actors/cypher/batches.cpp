@@ -127,7 +127,8 @@ reply<std::string> run_in_batches(graph_session& session, execution& statement) 
   auto job = [&statement, base = turn->base.version, channel] {
     channel->send(run_batches(statement, base, *channel));
   };
-  if (const auto queued = session.call().db.rt().submit_long(session.graph().owner(), std::move(job)); !queued)
+  if (const auto queued = session.call().db.rt().submit(work_class::query, session.graph().owner(), std::move(job));
+      !queued)
     co_return queued.error();
 
   std::optional<failure> refusal;

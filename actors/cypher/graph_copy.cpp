@@ -24,7 +24,8 @@ reply<void> read_graph_copy(context& c, const collection_reader& from, graph_cop
         return failure(ec::deadline_exceeded);
       }
     };
-    if (const auto added = co_await run_long_job(c.db.rt(), c.scope.who().tenant(), add); !added) co_return added;
+    if (const auto added = co_await run_in(c.db.rt(), work_class::query, c.scope.who().tenant(), add); !added)
+      co_return added;
     cursor = page->next_cursor;
   } while (!cursor.empty());
   co_return result<void>();

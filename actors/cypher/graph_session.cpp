@@ -7,6 +7,7 @@
 #include "actors/runtime/spare_memory.hpp"
 #include "storage/apply/graph_header.hpp"
 #include "storage/apply/records.hpp"
+#include "storage/apply/snapshot_task.hpp"
 #include "storage/graph/commit.hpp"
 
 namespace waggle::ops {
@@ -90,7 +91,11 @@ reply<graph_version_ptr> graph_session::committed() {
   if (!account) co_return account.error();
   if (auto known = graph_->committed()) co_return known;
   auto load = [this, &account] { return graph_->load(account->now.graph); };
-  co_return co_await run_long_job(call_->db.rt(), graph_->owner(), std::move(load));
+  while (true) {
+    auto loaded = co_await run_in(call_->db.rt(), work_class::query, graph_->owner(), load);
+    if (loaded || loaded.error().message != snapshot_task_running || call_->scope.deadline_ms() == 0) co_return loaded;
+    co_await sleep_for(std::chrono::milliseconds(20));
+  }
 }
 
 reply<std::string> graph_session::read(const reader& read) {

@@ -9,7 +9,8 @@ reply<reader_ptr> open_vector_indexes(graph_session& session, const graph_versio
     co_return reader_ptr();
   auto points = co_await session.call().db.open_graph_points(session.call().scope, true);
   if (!points && points.error().code != ec::collection_not_found) co_return points.error();
-  co_return points && (*points)->has_views() ? *points : nullptr;
+  // The graph in memory has a staged write from its commit on, and the views only after its last step.
+  co_return points && (*points)->has_views() && !(*points)->record().writing() ? *points : nullptr;
 }
 
 bool vector_candidates::operator()(const graph_query::index_definition& index, std::span<const float> query,

@@ -9,6 +9,7 @@
 #include "storage/apply/lost_points.hpp"
 #include "storage/apply/parents.hpp"
 #include "storage/apply/records.hpp"
+#include "storage/apply/snapshot_task.hpp"
 #include "storage/apply/staged_chunks.hpp"
 #include "storage/kv/lost_vector_marks.hpp"
 #include "storage/kv/value_sharing.hpp"
@@ -96,7 +97,8 @@ result<std::uint64_t> collection_reader::count_ended(shard_id shard) const {
   std::uint64_t ended = 0;
   const auto begin = keys_.range(record_->id, shard, 'X').first;
   const auto end = keys_.expiry(record_->id, shard, time_->unix_ms() + 1, seq_no{});
-  auto scanned = kv_->scan(kv_family::points, begin, end, [&](std::string_view, std::string_view) { return ++ended != 0; });
+  auto scanned = kv_->scan(kv_family::points, begin, end, [&](std::string_view, std::string_view) { return ++ended != 0; },
+                           held_snapshot_of(*kv_, record_->owner, record_->id).get());
   if (!scanned) return scanned.error();
   const auto staged = count_staged(store(), keys_, record_->id, shard);
   return staged ? result<std::uint64_t>(ended + *staged) : staged;
@@ -168,9 +170,10 @@ result<collection_summary> collection_reader::summary() const {
   s.record = *record_;
   s.degraded = value_sharing::has_lost_vectors(*kv_, record_->owner, record_->id);
   std::string bytes;
+  const auto held = held_snapshot_of(*kv_, record_->owner, record_->id);
   for (std::uint32_t i = 0; i < record_->config.shard_count; ++i) {
     collection_summary shard;
-    auto found = kv_->get(kv_family::points, keys_.counters(record_->id, shard_id(i)), bytes);
+    auto found = kv_->get(kv_family::points, keys_.counters(record_->id, shard_id(i)), bytes, held.get());
     if (!found) return found.error();
     const auto counters = *found ? decode_counters(bytes) : shard_counters{};
     if (!counters) return counters.error();

@@ -119,7 +119,7 @@ void collection_shards::estimate() {
                                           guard_of(node.data_dir).has_value());
     caf::anon_send(self, load_estimated(message));
   };
-  if (const auto queued = node_.rt.submit_blocking(std::move(read)); !queued) {
+  if (const auto queued = node_.rt.submit(work_class::read, record_->owner, std::move(read)); !queued) {
     const failure why = queued.error();
     settle(residency::unloaded, &why);
   }

@@ -55,8 +55,19 @@ result<delta_queue::progress> delta_queue::apply_front(shard_core& core, seq_no 
 void delta_queue::finish_front(function_ref<void()> publish) {
   auto first = std::move(entries_.front());
   entries_.pop_front();
+  in_staged_write_ = first.delta->unfinished;
   publish();
   first.acknowledge();
+}
+
+delta_queue delta_queue::take_finished() {
+  const auto last =
+      std::find_if(entries_.rbegin(), entries_.rend(), [](const entry& one) { return !one.delta->unfinished; });
+  delta_queue finished;
+  finished.entries_.splice(finished.entries_.end(), entries_, entries_.begin(), last.base());
+  early_bytes_ = 0;
+  in_staged_write_ = false;
+  return finished;
 }
 
 result<void> delta_queue::apply_all(shard_core& core, seq_no loaded_to) {
@@ -70,6 +81,7 @@ result<void> delta_queue::apply_all(shard_core& core, seq_no loaded_to) {
 
 void delta_queue::acknowledge_all() {
   early_bytes_ = 0;
+  in_staged_write_ = false;
   for (auto& one : std::exchange(entries_, {})) one.acknowledge();
 }
 

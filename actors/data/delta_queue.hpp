@@ -26,8 +26,10 @@ class delta_queue {
   bool empty() const { return entries_.empty(); }
   /// No view may be published then.
   bool is_partly_applied() const {
-    return !empty() && entries_.front().rows_taken + entries_.front().deletes_taken > 0;
+    return in_staged_write_ || (!empty() && entries_.front().rows_taken + entries_.front().deletes_taken > 0);
   }
+  /// Some deltas of a staged write are applied, and others are to come.
+  bool in_staged_write() const { return in_staged_write_; }
   bool needs_reload(seq_no loaded_to) const;
 
   /// Applies the first delta's rows and then its deletes, while there is `room`. Changes up to
@@ -35,6 +37,8 @@ class delta_queue {
   result<progress> apply_front(shard_core& core, seq_no loaded_to, std::size_t& room);
   /// Removes the first delta, calls `publish`, and acknowledges it.
   void finish_front(function_ref<void()> publish);
+  /// After a load: takes the deltas up to the last one that a view may show.
+  delta_queue take_finished();
   /// After a load that `needs_reload` accepts. Goes on after an error, and returns the last.
   result<void> apply_all(shard_core& core, seq_no loaded_to);
   /// Empties the queue.
@@ -53,6 +57,7 @@ class delta_queue {
 
   std::list<entry> entries_;
   std::uint64_t early_bytes_ = 0;
+  bool in_staged_write_ = false;
 };
 
 }  // namespace waggle

@@ -104,7 +104,7 @@ void shard_builder::record(manifest_update update, const shard_actor& shard) {
   auto write = [&kv = node_.kv, update = std::move(update), shard] {
     caf::anon_send(shard, manifest_recorded{std::make_shared<recorded_manifest>(record_manifest(kv, update))});
   };
-  if (!node_.rt.submit_blocking(std::move(write))) finish();
+  if (!node_.rt.submit(work_class::read, key_.owner, std::move(write))) finish();
 }
 
 void shard_builder::withdraw() {

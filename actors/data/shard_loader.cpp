@@ -311,17 +311,17 @@ struct running_load {
   std::shared_ptr<void> files_lock = nullptr;
 };
 
-/// Goes to the end of the pool's queue after each turn, so that loads do not keep log writes waiting.
+/// Queues again after each turn, so that tenants' loads take turns.
 void continue_load(const std::shared_ptr<running_load>& run) {
   static constexpr std::chrono::milliseconds turn{20};
   const auto until = std::chrono::steady_clock::now() + turn;
-  // Few, because a load has the workers' priority.
+  // Few, because a load competes with requests.
   const spare_cores helpers(std::min<std::size_t>(run->node.rt.workers(), 4));
   for (bool more = true; more;) {
     if (run->unwanted.stop_requested() || run->node.rt.stopping()) return;
     if (!run->files_lock) run->files_lock = run->node.segments->lock_files(run->key, turn);
     more = !run->files_lock || run->load->step();
-    if (more && std::chrono::steady_clock::now() >= until && run->node.rt.submit_blocking([run] { continue_load(run); })) return;
+    if (more && std::chrono::steady_clock::now() >= until && run->node.rt.submit(work_class::bulk, run->key.owner, [run] { continue_load(run); })) return;
   }
   auto loaded = std::move(run->load->out);
   run->load.reset();
@@ -335,7 +335,7 @@ result<void> start_load(node_services& node, shard_config config, open_segments 
   const auto key = config.key;
   auto load = std::make_unique<shard_load>(node.kv, std::move(config), std::move(files));
   auto run = std::make_shared<running_load>(running_load{node, key, std::move(unwanted), std::move(done), std::move(load)});
-  return node.rt.submit_blocking([run = std::move(run)] { continue_load(run); });
+  return node.rt.submit(work_class::bulk, key.owner, [run = std::move(run)] { continue_load(run); });
 }
 
 result<stored_shard> read_stored_shard(const kv_store& kv, const tenant_keyspace& keys, const shard_key& key, const kv_snapshot* at) {

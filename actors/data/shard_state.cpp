@@ -9,6 +9,7 @@
 #include "actors/data/shard_builder.hpp"
 #include "actors/runtime/ask_actor.hpp"
 #include "base/log.hpp"
+#include "storage/apply/snapshot_task.hpp"
 #include "storage/kv/damage_registry.hpp"
 #include "storage/schema/collection_schema.hpp"
 #include "storage/seal/guard.hpp"
@@ -46,6 +47,7 @@ class shard_state final : public shard_actor::base, public tenanted {
         [this](const segment_built& m) { built(*m.build); },
         [this](const manifest_recorded& m) { recorded(*m.manifest); },
         [this](const look_for_builds&) {
+          if (std::exchange(load_due_, false)) load();
           if (node_.time.steady_us() >= hibernating_until_us_) answer_hibernation();
           unloading_ ? unload() : look();
         },
@@ -108,7 +110,7 @@ class shard_state final : public shard_actor::base, public tenanted {
 
   void answer_hibernation() {
     if (hibernating_.empty()) return;
-    resting_ = !builder_.busy() && phase_ != phase::loading && coming_.empty();
+    resting_ = !builder_.busy() && phase_ != phase::loading && coming_.empty() && !coming_.in_staged_write();
     for (auto& p : std::exchange(hibernating_, {})) p.deliver(result<bool>(resting_));
   }
 
@@ -186,6 +188,12 @@ class shard_state final : public shard_actor::base, public tenanted {
       publish();
       return take_rows();
     }
+    // A staged write ends soon, and its next step must not wait for this shard.
+    if (why.message == snapshot_task_running && (!record_->restoring() || record_->writing()) && !unloading_) {
+      coming_.acknowledge_all();
+      load_due_ = true;
+      return delayed_send(this, std::chrono::milliseconds(5), look_for_builds{});
+    }
     unregister();
     if (why.code == ec::not_ready) cell_->good_until_ms = 0;  // it will miss the end of a snapshot's restore
     log_event(why.code == ec::not_ready ? log_level::info : log_level::error, "shard", "rows can't be loaded",
@@ -214,7 +222,7 @@ class shard_state final : public shard_actor::base, public tenanted {
     loaded_to_ = shard.loaded_to;
     phase_ = phase::awake;
     cell_->degraded = false;
-    auto early = std::exchange(coming_, {});
+    auto early = coming_.take_finished();
     if (const auto applied = early.apply_all(*core_, loaded_to_); !applied) {
       diverged(applied.error());
       log_event(log_level::error, "shard", "a change is missing in memory until the next restart");
@@ -225,13 +233,15 @@ class shard_state final : public shard_actor::base, public tenanted {
     look();
     for (auto& p : waiting) p.deliver(wake_reply(cell_));
     early.acknowledge_all();
+    take_rows();
   }
 
   caf::typed_response_promise<result<bool>> take(const std::shared_ptr<shard_delta>& delta) {
     auto promise = make_response_promise<result<bool>>();
     resting_ = false;
     cell_->changed_ms = node_.time.unix_ms();
-    schedule_.note_write(std::max(delta->rows.size(), delta->tombstones.size()) * record_->config.shard_count);
+    staged_rows_ += std::max(delta->rows.size(), delta->tombstones.size());
+    if (!delta->unfinished) schedule_.note_write(std::exchange(staged_rows_, 0) * record_->config.shard_count);
     if (phase_ == phase::asleep) {
       promise.deliver(result<bool>(true));  // the store has it; the next wake-up reads it
       return promise;
@@ -239,7 +249,7 @@ class shard_state final : public shard_actor::base, public tenanted {
     // Warming, and a load after an unload, must not stall the group's apply. No view can miss the delta: the first one comes after it.
     // Nor must a repair, whose damaged view nobody reads.
     const auto is_unread = [this] { return cell_->view() ? cell_->shows_damaged_file() : was_unloaded_ || node_.segments->follows(key_); };
-    coming_.push(delta, promise, phase_ == phase::loading && is_unread());
+    coming_.push(delta, promise, phase_ == phase::loading && (delta->unfinished || is_unread()));
     if (coming_.size() == 1) take_rows();
     return promise;
   }
@@ -353,7 +363,7 @@ class shard_state final : public shard_actor::base, public tenanted {
   void look() {
     if (unloading_) return send(this, look_for_builds{});  // not here: the caller still uses the core
     if (phase_ == phase::awake && core_->has_incomplete_runs()) watch_lost_vectors();
-    if (phase_ != phase::awake || resting_ || reload_if_damaged() || builder_.busy()) return;
+    if (phase_ != phase::awake || resting_ || reload_if_damaged() || builder_.busy() || coming_.in_staged_write()) return;
     if (!handle_) announce();
     refreshing_ = refresh_due_;
     if (refreshing_) return load();
@@ -464,6 +474,7 @@ class shard_state final : public shard_actor::base, public tenanted {
   index_figures::points figures_{};  ///< what `node_.index` counts of this shard
   std::int64_t bytes_ = 0;           ///< likewise
   seq_no loaded_to_;
+  std::size_t staged_rows_ = 0;  ///< of the write whose deltas are arriving
   std::int64_t next_watch_us_ = 0;
   segment_registry::handle handle_;
   open_segments fetched_;     ///< for the next load
@@ -475,6 +486,7 @@ class shard_state final : public shard_actor::base, public tenanted {
   std::int64_t hibernating_until_us_ = 0;
   bool unloading_ = false;  ///< its collection has dropped the cell
   bool was_unloaded_ = false;
+  bool load_due_ = false;  ///< the last one met a staged write
   bool resting_ = false;  ///< it may be ended any moment
   std::vector<caf::typed_response_promise<wake_reply>> waiting_;
   std::vector<caf::typed_response_promise<result<bool>>> flushing_, hibernating_;

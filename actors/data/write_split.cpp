@@ -32,6 +32,7 @@ class splitter {
     for (std::size_t i = 0; i < op.items(); ++i) item(s);
     at(s).ops.push_back(std::move(op));
   }
+  void operator()(drop_replaced_op& op) { at(shard_of(op.parent, shards_).value).ops.push_back(std::move(op)); }
   void operator()(delete_points_op& op) {
     std::map<std::uint32_t, delete_points_op> parts;
     for (std::size_t i = 0; i < op.ids.size(); ++i) {
@@ -124,6 +125,8 @@ class splitter {
       if (parts[s].ids.empty()) parts[s].patch = op.patch;
       parts[s].ids.push_back(std::move(op.ids[i]));
       if (i < op.only_versions.size()) parts[s].only_versions.push_back(op.only_versions[i]);
+      if constexpr (requires { op.payloads; })
+        if (i < op.payloads.size()) parts[s].payloads.push_back(std::move(op.payloads[i]));
     }
   }
   struct part {
@@ -171,7 +174,7 @@ bool grows(const std::vector<operation>& ops) {
     const auto* upsert = of_graph ? std::get_if<upsert_points_op>(&op) : nullptr;
     if (upsert && upsert->points.size() == 1 && upsert->points.front().id.str() == graph_header_id) continue;
     if (const auto* text = std::get_if<replace_text_op>(&op); text && text->points.empty()) continue;
-    if (const auto* staged = std::get_if<filter_write_op>(&op); staged && staged->patch.empty()) continue;
+    if (const auto* staged = std::get_if<filter_write_op>(&op); staged && staged->patch.empty() && staged->payloads.empty()) continue;
     if (const auto* task = std::get_if<snapshot_task_op>(&op); task && task->what == snapshot_task_op::action::freeing_step) continue;
     if (!holds_one_of<delete_points_op, delete_collection_op, delete_snapshot_op, shard_terms_op, commit_graph_op, precondition_op, replace_collection_op>(op)) return true;
   }

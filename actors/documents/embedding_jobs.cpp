@@ -153,14 +153,14 @@ result<std::vector<collection_record>> embedding_jobs::find_backlogs(const tenan
 
 boost::asio::awaitable<embedding_jobs::tenants> embedding_jobs::scan() {
   auto find = [this] { return find_changed(); };
-  const auto changed = co_await run_on(with_.node.rt, pool_kind::long_work, find);
+  const auto changed = co_await run_in(with_.node.rt, work_class::maintenance, tenant_id{}, find);
   tenants due;
   if (!changed) co_return due;
   for (const auto& tenant : *changed) {
     const auto who = co_await with_.grants.grant(tenant);
     if (!who) continue;
     auto look = [this, &who] { return find_backlogs(*who); };
-    const auto backlogs = co_await run_on(with_.node.rt, pool_kind::long_work, look);
+    const auto backlogs = co_await run_in(with_.node.rt, work_class::maintenance, tenant_id{}, look);
     if (!backlogs) look_again(tenant);
     if (backlogs && !backlogs->empty()) due.push_back(tenant);
   }

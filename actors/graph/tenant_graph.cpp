@@ -32,7 +32,7 @@ auto tenant_graph::observed(Use use) {
   guard.unlock();
   if (moved || !garbage.empty()) settled.notify();
   // Freeing a whole graph takes too long for a worker.
-  if (replaced) static_cast<void>(node_.rt.submit_blocking([before, unused = std::move(garbage)] {}));
+  if (replaced) static_cast<void>(node_.rt.submit(work_class::bulk, owner(), [before, unused = std::move(garbage)] {}));
   return answer;
 }
 

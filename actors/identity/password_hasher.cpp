@@ -33,7 +33,7 @@ boost::asio::awaitable<result<std::string>> password_hasher::hash(std::string pa
   if (mine.too_many()) co_return too_many_logins();
   ++hashes_total_;
   auto work = [&password] { return hash_password(password); };
-  co_return co_await run_long_job(rt_, tenant_id{}, std::move(work));
+  co_return co_await run_in(rt_, work_class::query, tenant_id{}, std::move(work));
 }
 
 boost::asio::awaitable<result<bool>> password_hasher::fits(std::string password, std::string encoded) {
@@ -41,7 +41,7 @@ boost::asio::awaitable<result<bool>> password_hasher::fits(std::string password,
   if (mine.too_many()) co_return too_many_logins();
   ++hashes_total_;
   auto work = [&]() -> result<bool> { return password_fits(password, encoded); };
-  co_return co_await run_long_job(rt_, tenant_id{}, std::move(work));
+  co_return co_await run_in(rt_, work_class::query, tenant_id{}, std::move(work));
 }
 
 }  // namespace waggle

@@ -29,6 +29,7 @@ tenant_metrics::counts& tenant_metrics::of(const tenant_id& tenant) {
     const auto& [oldest, its] = newest_first_.back();
     const auto spent = spent_(oldest);
     ended_.cpu_us += spent.cpu_us - its.before.cpu_us;
+    ended_.total_cpu_us += spent.total_cpu_us - its.before.total_cpu_us;
     ended_.queued_us += spent.queued_us - its.before.queued_us;
     by_tenant_.erase(oldest);
     newest_first_.pop_back();
@@ -194,6 +195,19 @@ void tenant_metrics::memory_changed(const tenant_id& tenant, std::int64_t by_byt
   const std::lock_guard guard(memory_lock_);
   const auto it = memory_.try_emplace(tenant).first;
   if ((it->second += by_bytes) == 0) memory_.erase(it);
+}
+
+std::uint64_t tenant_metrics::memory_of(const tenant_id& tenant) const {
+  const std::lock_guard guard(memory_lock_);
+  const auto it = memory_.find(tenant);
+  return it == memory_.end() ? 0 : static_cast<std::uint64_t>(std::max<std::int64_t>(0, it->second));
+}
+
+std::vector<tenant_id> tenant_metrics::labelled_tenants() const {
+  std::vector<tenant_id> out;
+  const std::lock_guard guard(lock_);
+  for (const auto& [tenant, its] : newest_first_) out.push_back(tenant);
+  return out;
 }
 
 tenant_metrics::listed tenant_metrics::memory() const {

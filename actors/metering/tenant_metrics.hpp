@@ -44,6 +44,9 @@ class tenant_metrics {
   void memory_changed(const tenant_id& tenant, std::int64_t by_bytes);
   void quotas(const tenant_id& tenant, const quota_decisions& decided, limits_origin limits);
 
+  std::uint64_t memory_of(const tenant_id& tenant) const;
+  std::vector<tenant_id> labelled_tenants() const;
+
   // For a scrape.
   listed requests() const;        ///< tenant_id, operation
   listed answers() const;         ///< tenant_id, endpoint, method, status

@@ -67,7 +67,7 @@ boost::asio::awaitable<result<usage_recount::step>> usage_recount::count_next(st
     if (drift) out.drift = *drift;
     return out;
   };
-  co_return co_await run_on(rt_, pool_kind::long_work, std::move(work));
+  co_return co_await run_in(rt_, work_class::maintenance, tenant_id{}, std::move(work));
 }
 
 void usage_recount::take(const tenant_id& tenant, const recounted& drift) {

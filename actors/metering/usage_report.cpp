@@ -32,6 +32,7 @@ void write_deltas(json_writer& w, const usage_counters& a, const usage_counters&
   w.member("api_requests", b.api_requests - a.api_requests).member("cpu_us", b.cpu_us - a.cpu_us);
   w.member("bytes_in", b.bytes_in - a.bytes_in).member("bytes_out", b.bytes_out - a.bytes_out);
   // Not otherwise: a report that an earlier version began is repeated with the same bytes.
+  if (b.total_cpu_us != 0) w.member("total_cpu_us", b.total_cpu_us - a.total_cpu_us);
   if (b.models.any())
     for (const auto& [name, value] : model_counters) w.member(name, b.models.*value - a.models.*value);
   w.end_object();

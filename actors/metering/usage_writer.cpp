@@ -5,6 +5,7 @@
 #include <map>
 
 #include "base/uuid.hpp"
+#include "storage/format_gate.hpp"
 
 namespace waggle {
 namespace {
@@ -61,7 +62,13 @@ boost::asio::awaitable<bool> usage_writer::write_all(std::vector<entry> list) {
 
 std::vector<usage_writer::entry> usage_writer::take_some() {
   const std::lock_guard guard(lock_);
-  return keep(meter_.take(tenants_per_entry));
+  auto lines = meter_.take(tenants_per_entry);
+  if (!format_gate::allows(format_gate::release_0_3)) return keep(std::move(lines));
+  // Followers' applies, and builds, come without a request.
+  for (const auto& tenant : rt_.internal_scheduler().take_busy_tenants())
+    if (!tenant.is_nil() && !is_annex(tenant) && std::ranges::find(lines, tenant, &count_reads_op::line::tenant) == lines.end())
+      lines.push_back({tenant});
+  return keep(std::move(lines));
 }
 
 std::vector<usage_writer::entry> usage_writer::take_one(const tenant_id& tenant) {
@@ -75,7 +82,8 @@ std::vector<usage_writer::entry> usage_writer::keep(std::vector<count_reads_op::
   std::ranges::sort(lines, {}, &count_reads_op::line::tenant);  // as their accounts lie in the store
   std::map<group_id, std::vector<count_reads_op::line>> by_home;
   for (auto& line : lines) {
-    line.cpu_us += rt_.take_cpu_us(line.tenant);
+    if (line.requests + line.searches + line.bytes_in + line.bytes_out != 0 || line.models.any()) line.cpu_us += rt_.take_cpu_us(line.tenant);
+    if (format_gate::allows(format_gate::release_0_3)) line.total_cpu_us += rt_.internal_scheduler().take_total_cpu_us(line.tenant);
     by_home[book_.groups().home_of(line.tenant).id].push_back(line);
   }
   std::vector<entry> made;

@@ -1,5 +1,6 @@
 #include "actors/operations/match_queue.hpp"
 
+#include "storage/apply/snapshot_task.hpp"
 #include "storage/log/operation.hpp"
 #include "storage/shard/view_damage.hpp"
 
@@ -32,8 +33,9 @@ bool match_queue::fits_single_entry() const {
   return waiting_.size() <= single_entry_points_max && bytes <= single_entry_bytes_max;
 }
 
-void match_queue::take(delete_points_op& into, bool all) {
-  constexpr std::size_t step_points = 2048, step_bytes = 2u << 20;
+void match_queue::take(delete_points_op& into, bool all, bool bounded) {
+  const std::size_t step_points = bounded ? bounded_step_size.points : 2048;
+  const std::size_t step_bytes = bounded ? bounded_step_size.bytes : 2u << 20;
   std::size_t taken = 0, bytes = 0;
   while (taken < waiting_.size() && (all || (taken < step_points && bytes < step_bytes))) {
     auto& one = waiting_[taken++];

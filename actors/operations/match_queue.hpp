@@ -31,7 +31,8 @@ class match_queue {
   bool fits_single_entry() const;
   bool has_read_all() const { return read_all_; }
   /// Moves the ids and versions of the next step, or of `all` that it holds, to the end of `into`.
-  void take(delete_points_op& into, bool all);
+  /// A `bounded` step is one that other tenants wait for.
+  void take(delete_points_op& into, bool all, bool bounded = false);
   void clear() { waiting_.clear(); }
 
  private:

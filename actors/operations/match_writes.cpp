@@ -104,7 +104,7 @@ reply<write_outcome> stage_and_commit(match_round& write, match_queue& matches, 
   for (; !matches.empty(); ++round) {
     pause_keeping_pages();
     delete_points_op next;
-    matches.take(next, false);
+    matches.take(next, false, run.c.db.bounds_entries());
     filter_write_op op{staging_action::stage, attempt, round, write.patch, next.ids, std::move(next.only_versions)};
     auto staging = run.commit_one(std::move(op), entry_kind::matches, staging_step(attempt, round));
     done = co_await std::move(staging);
@@ -116,15 +116,6 @@ reply<write_outcome> stage_and_commit(match_round& write, match_queue& matches, 
   auto committing =
       run.commit_one(filter_write_op{staging_action::commit, attempt, round}, entry_kind::matches, write.step);
   co_return co_await std::move(committing);
-}
-
-/// Frees the shards that have not committed, also after the request's deadline. If it fails, their lock expires.
-reply<write_outcome> abort_staging(write_run& run, std::uint64_t attempt) {
-  constexpr std::int64_t abort_us_max = 2'000'000;
-  call_context cleanup(run.c.scope.who(), system_clock().steady_us() + abort_us_max);
-  auto command = std::make_shared<write_command>();
-  command->ops.emplace_back(filter_write_op{staging_action::abort, attempt});
-  co_return co_await run.c.db.write(cleanup, run.name, std::move(command));
 }
 
 /// Skips points that change meanwhile. A retried request reports what its first attempt did.
@@ -142,7 +133,7 @@ reply<void> commit_matches(match_round& write, match_queue& matches) {
     if (!write.patch.empty()) op = patch_payloads_op{all.ids, all.only_versions, write.patch};
     done = co_await write.run.commit_one(std::move(op), entry_kind::matches, write.step);
   } else {
-    const auto attempt = std::bit_cast<std::array<std::uint64_t, 2>>(random_uuid_v4())[0];
+    const auto attempt = new_staging_attempt();
     done = co_await stage_and_commit(write, matches, attempt);
     if (done && !first_refusal(*done) && (!keyed || is_commit_of(attempt, *done))) co_return result<void>();
     static_cast<void>(co_await abort_staging(write.run, attempt));
@@ -189,6 +180,16 @@ reply<void> check_all_matches(match_round& write, match_queue& matches) {
 }
 
 }  // namespace
+
+reply<write_outcome> abort_staging(write_run& run, std::uint64_t attempt) {
+  constexpr std::int64_t abort_us_max = 2'000'000;
+  call_context cleanup(run.c.scope.who(), system_clock().steady_us() + abort_us_max);
+  auto command = std::make_shared<write_command>();
+  command->ops.emplace_back(filter_write_op{staging_action::abort, attempt});
+  co_return co_await run.c.db.write(cleanup, run.name, std::move(command));
+}
+
+std::uint64_t new_staging_attempt() { return std::bit_cast<std::array<std::uint64_t, 2>>(random_uuid_v4())[0]; }
 
 reply<void> fill_matches(context& c, match_queue& matches, const match_queue::row_check& check) {
   return c.db.compute(c.scope, [&c, &matches, &check]() -> result<void> {

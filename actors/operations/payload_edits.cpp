@@ -58,7 +58,7 @@ reply<void> edit_payloads(write_run& run) {
   const write_condition still_matches{false, true, matching.value_or(filter())};
   std::set<std::string> chunks;
   point_rewrite rewrite;
-  rewrite.in_pieces = true;
+  rewrite.of_payloads = true;
   rewrite.plan = [&](std::size_t, const std::string& id, const point* stored) -> point_rewrite::planned {
     std::optional<update_point_op> op;
     if (stored == nullptr || !meets(still_matches, id, stored)) return op;

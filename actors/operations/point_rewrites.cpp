@@ -1,10 +1,13 @@
 // The read-modify-write loop behind conditional writes, payload edits and the deletion of vectors by filter.
 #include <algorithm>
 #include <numeric>
+#include <set>
 
 #include "actors/operations/conflict_backoff.hpp"
 #include "actors/operations/queries.hpp"
 #include "actors/operations/write_run.hpp"
+#include "storage/apply/snapshot_task.hpp"
+#include "storage/format_gate.hpp"
 
 namespace waggle::ops {
 namespace {
@@ -23,10 +26,9 @@ struct rewrite_piece {
 };
 
 result<rewrite_piece> plan_piece(const write_run& run, const collection_reader& reader, const point_rewrite& rewrite,
-                                 const pending_rewrites& pending, std::size_t from, bool must_exist) {
-  constexpr std::size_t piece_points_max = 500, piece_bytes_max = 32U << 20;
+                                 const pending_rewrites& pending, std::size_t from, bool must_exist, holding most) {
   auto ids = std::span(pending.ids).subspan(from);
-  if (rewrite.in_pieces) ids = ids.first(std::min(piece_points_max, ids.size()));
+  ids = ids.first(std::min<std::size_t>(most.points, ids.size()));
   rewrite_piece next{{}, {}, from};
   std::size_t bytes = 0;
   const auto take = [&](const std::string& id, std::optional<point_record>& old) -> result<bool> {
@@ -41,7 +43,7 @@ result<rewrite_piece> plan_piece(const write_run& run, const collection_reader& 
     bytes += op.payload ? op.payload->size() : 0;
     next.ops.emplace_back(std::move(op));
     next.sources.push_back(at);
-    return bytes < piece_bytes_max;
+    return bytes < most.bytes;
   };
   if (auto read = reader.get_each(ids, take); !read) return read.error();
   return next;
@@ -76,6 +78,76 @@ void mark_piece_paid(write_run& run, const rewrite_piece& piece, const pending_r
   }
 }
 
+bool can_stage_payloads(const write_run& run, const point_rewrite& rewrite) {
+  return rewrite.of_payloads && run.c.db.all_speak(format_gate::release_0_3);
+}
+
+/// Payload edits that no single write can hold, as a write by filter (ADR 0069). They are unkeyed, because editing a
+/// point twice changes nothing.
+class payload_staging {
+ public:
+  payload_staging(write_run& run, const point_rewrite& rewrite) : run_(run), rewrite_(rewrite) {}
+
+  /// Stages `ids`, and then all of `matches`, if there are any. Returns the points that were changed meanwhile.
+  reply<std::vector<std::string>> write(std::vector<std::string> ids, match_queue* matches) {
+    auto done = co_await send(filter_write_op::action::lock);
+    if (done) done = co_await stage(std::move(ids));
+    for (const match_queue::row_check unchecked; done && matches != nullptr && !matches->empty();) {
+      delete_points_op next;
+      matches->take(next, true);
+      done = co_await stage(std::move(next.ids));
+      if (done) done = co_await fill_matches(run_.c, *matches, unchecked);
+    }
+    if (done && round_ > 0) done = co_await send(filter_write_op::action::commit);
+    if (!done || round_ == 0) static_cast<void>(co_await abort_staging(run_, attempt_));
+    if (!done) co_return done.error();
+    co_return std::move(again_.ids);
+  }
+
+ private:
+  reply<void> send(filter_write_op::action what) {
+    auto writing = run_.commit_one(filter_write_op{what, attempt_, round_}, entry_kind::unkeyed);
+    const auto done = co_await std::move(writing);
+    if (!done) co_return done.error();
+    if (auto refused = first_refusal(*done)) co_return *refused;
+    co_return result<void>();
+  }
+
+  reply<void> stage(std::vector<std::string> ids) {
+    auto& c = run_.c;
+    const holding most = c.db.bounds_entries() ? holding{bounded_step_size.points, bounded_step_size.bytes}
+                                               : holding{2048, std::uint64_t{2} << 20};
+    pending_rewrites pending{std::move(ids), {}};
+    pending.places.resize(pending.ids.size());
+    for (std::size_t from = 0; from < pending.ids.size();) {
+      if (c.scope.deadline_ms() == 0) co_return failure(ec::deadline_exceeded);
+      auto planning = c.db.read_disk(
+          c.scope, [&] { return plan_piece(run_, *run_.reader, rewrite_, pending, from, rewrite_.must_exist, most); });
+      auto next = co_await std::move(planning);
+      if (!next) co_return next.error();
+      from = next->end;
+      filter_write_op op{filter_write_op::action::stage_payloads, attempt_, round_++};
+      for (auto& one : next->ops) {
+        auto& update = std::get<update_point_op>(one);
+        op.ids.push_back(std::move(update.id));
+        op.only_versions.emplace_back(update.if_version.value_or(0));
+        op.payloads.push_back(std::move(update.payload).value_or(""));
+      }
+      auto writing = run_.commit_one(std::move(op), entry_kind::unkeyed);
+      const auto done = co_await std::move(writing);
+      if (!done) co_return done.error();
+      if (auto fine = collect_conflicts(*done, *next, pending, again_); !fine) co_return fine;
+    }
+    co_return result<void>();
+  }
+
+  write_run& run_;
+  const point_rewrite& rewrite_;
+  const std::uint64_t attempt_ = new_staging_attempt();
+  std::uint64_t round_ = 0;
+  pending_rewrites again_;
+};
+
 }  // namespace
 
 bool meets(const write_condition& condition, const std::string& id, const point* stored) {
@@ -92,11 +164,15 @@ reply<void> rewrite_points(write_run& run, std::vector<std::string> ids, const p
   pending.ids = std::move(ids);
   auto reader = run.reader;
   conflict_backoff retries(c.scope);
+  // Steps are remembered by their number, so the pieces of the previous release stay until the upgrade is finalized.
+  constexpr std::uint64_t piece_bytes_max = 32U << 20, released_piece_points = 500;
+  const bool stages = can_stage_payloads(run, rewrite);
+  const holding most{rewrite.of_payloads && !stages ? released_piece_points : UINT64_MAX, piece_bytes_max};
   for (int tries = 0, entries = 0; !pending.ids.empty(); ++tries) {
     if (tries > 0)
       if (const auto waited = co_await retries.wait(); !waited) co_return waited;
     // A cutover may have moved the points to other shards.
-    if (tries > 0 || !rewrite.in_pieces) {
+    if (tries > 0 || !rewrite.of_payloads) {
       auto reopened = co_await c.db.open(c.scope, run.name, false);
       if (!reopened) co_return reopened.error();
       reader = std::move(*reopened);
@@ -105,9 +181,19 @@ reply<void> rewrite_points(write_run& run, std::vector<std::string> ids, const p
     for (std::size_t from = 0; from < pending.ids.size();) {
       if (c.scope.deadline_ms() == 0) co_return failure(ec::deadline_exceeded);
       auto planning =
-          c.db.read_disk(c.scope, [&] { return plan_piece(run, *reader, rewrite, pending, from, must_exist); });
+          c.db.read_disk(c.scope, [&] { return plan_piece(run, *reader, rewrite, pending, from, must_exist, most); });
       auto next = co_await std::move(planning);
       if (!next) co_return next.error();
+      if (stages && next->end < pending.ids.size()) {
+        const std::set<std::string> distinct(pending.ids.begin(), pending.ids.end());
+        payload_staging staging(run, rewrite);
+        auto writing = staging.write(std::vector(distinct.begin(), distinct.end()), nullptr);
+        auto changed = co_await std::move(writing);
+        if (!changed) co_return changed.error();
+        again.ids = std::move(*changed);
+        again.places.resize(again.ids.size());
+        break;
+      }
       from = next->end;
       if (next->ops.empty()) continue;
       if (const auto paid = co_await run.pay_for_documents(next->ops); !paid) co_return paid;
@@ -116,7 +202,7 @@ reply<void> rewrite_points(write_run& run, std::vector<std::string> ids, const p
       const auto done = co_await run.commit(std::move(next->ops), rewrite.kind, step);
       if (!done) co_return done.error();
       mark_piece_paid(run, *next, pending, *done);
-      if (auto refused = first_refusal(*done); refused && !rewrite.in_pieces) co_return *refused;
+      if (auto refused = first_refusal(*done); refused && !rewrite.of_payloads) co_return *refused;
       if (auto fine = collect_conflicts(*done, *next, pending, again); !fine) co_return fine;
     }
     pending = std::exchange(again, {});
@@ -132,9 +218,16 @@ reply<void> rewrite_matches(write_run& run, const point_rewrite& rewrite) {
   const match_queue::row_check unchecked;
   auto matches = co_await select_matches(run, unchecked, 0);
   if (!matches) co_return matches.error();
+  if (can_stage_payloads(run, rewrite) && !matches->has_read_all()) {
+    payload_staging staging(run, rewrite);
+    auto writing = staging.write({}, &*matches);
+    auto changed = co_await std::move(writing);
+    if (!changed) co_return changed.error();
+    co_return co_await rewrite_points(run, std::move(*changed), rewrite);
+  }
   while (!matches->empty()) {
     delete_points_op next;
-    matches->take(next, rewrite.in_pieces);
+    matches->take(next, rewrite.of_payloads);
     if (const auto done = co_await rewrite_points(run, std::move(next.ids), rewrite); !done) co_return done;
     if (const auto filled = co_await fill_matches(run.c, *matches, unchecked); !filled) co_return filled;
   }

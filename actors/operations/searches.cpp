@@ -85,7 +85,7 @@ reply<void> search_each(context& c, const std::string& name, const search_batch&
     c.scope.saw_batch_item(done ? ec::ok : done.error().code);
     auto write = [&] { return sink(index, outcome); };
     if (outcome && is_costly_to_encode(*outcome, plan.show, batch.size())) {
-      auto writing = run_long_job(c.db.rt(), c.scope.who().tenant(), write, long_kind::handler);
+      auto writing = run_in(c.db.rt(), work_class::bulk, c.scope.who().tenant(), write);
       done = co_await std::move(writing);
     } else {
       done = write();

@@ -10,28 +10,45 @@
 #include "actors/protocol/write_command.hpp"
 #include "storage/apply/records.hpp"
 #include "storage/apply/vector_rules.hpp"
+#include "storage/format_gate.hpp"
 
 namespace waggle::ops {
 namespace {
+/// What a requested id stands for.
+struct transfer_item {
+  std::string id;
+  std::size_t first = 0, count = 1;  ///< its points among those that are transferred
+  delete_points_op replaced;         ///< what the destination has under this id and the transfer does not overwrite
+};
+
 struct transfer_wish {
   std::string source, destination;
   reader_ptr from;
   std::vector<std::string> ids;
   bool remove = false;
   collection_id target = {};
-  bool repeated = false;  ///< the outcome is that of an earlier try, so the destination may have newer data
+  std::vector<transfer_item> items = {};
+
+  std::span<const std::string> points_of(const transfer_item& item) const { return std::span(ids).subspan(item.first, item.count); }
 };
 using codes = std::vector<ec>;  ///< by id
 
 /// Both are in one group: one entry.
 reply<codes> in_one_entry(context& c, transfer_wish& wish) {
-  operation copy = copy_points_op{wish.from->record().id, shard_id{}, wish.ids, wish.remove};
-  auto command = command_of(c, std::move(copy));
+  const copy_points_op nothing{wish.from->record().id, shard_id{}, {}, wish.remove};
+  auto command = command_of(c, nothing);
+  for (const auto& item : wish.items) {
+    const auto points = wish.points_of(item);
+    if (!item.replaced.ids.empty()) command->ops.emplace_back(nothing);
+    std::ranges::copy(points, std::back_inserter(std::get<copy_points_op>(command->ops.back()).ids));
+    if (item.replaced.ids.empty()) continue;
+    command->ops.emplace_back(drop_replaced_op{item.id, {points.begin(), points.end()}});
+    command->ops.emplace_back(nothing);
+  }
   command->planned_for = wish.target;
   command->source_shards = wish.from->record().config.shard_count;
   const auto done = co_await insert_points(c, wish.destination, std::move(command));
   if (!done) co_return done.error();
-  wish.repeated = done->repeated;
   codes all;
   for (const auto& item : done->items) all.push_back(item.code);
   co_return all;
@@ -113,9 +130,12 @@ reply<codes> step_by_step(context& c, transfer_wish& wish) {
     if (const auto ends_ms = std::exchange(copy.expires_ms, 0)) command->ops.emplace_back(set_expiry_op{id, static_cast<std::uint64_t>(ends_ms)});
     written.push_back(id);
   }
+  // In the shard of the points that replace them, and so in one entry with those.
+  const auto fits = [&](const std::string& id) { return read->contains(id) && holds_vectors_of((*to)->record().config, read->at(id).data) && !by_id.contains(id); };
+  for (const auto& item : wish.items)
+    if (!item.replaced.ids.empty() && std::ranges::all_of(wish.points_of(item), fits)) command->ops.emplace_back(item.replaced);
   const auto done = co_await insert_points(c, wish.destination, std::move(command));
   if (!done) co_return done.error();
-  wish.repeated = done->repeated;
   if (!c.scope.request_key().empty()) written = done->ids;
   for (std::size_t i = 0; i < written.size() && i < done->items.size(); ++i) by_id.emplace(written[i], done->items[i].code);
   if (wish.remove)
@@ -134,12 +154,6 @@ bool may_round(const vector_schema& from, const vector_schema& to) {
          });
 }
 
-/// What a requested id stands for.
-struct transfer_item {
-  std::size_t first = 0, count = 1;  ///< its points among those that are transferred
-  delete_points_op replaced;         ///< what the destination has under this id and the transfer does not overwrite
-};
-
 /// Appends the stored points of `ids` to `wish.ids`. Blocking.
 result<std::vector<transfer_item>> plan_transfer(const std::vector<std::string>& ids, const collection_reader& to, transfer_wish& wish) {
   auto texts = texts_among(*wish.from, ids);
@@ -157,7 +171,7 @@ result<std::vector<transfer_item>> plan_transfer(const std::vector<std::string>&
   for (const auto& id : ids) {
     const auto text = texts->find(id);
     const auto points = text == texts->end() ? std::span(&id, 1) : std::span<const std::string>(text->second);
-    auto& item = items.emplace_back(transfer_item{wish.ids.size(), points.size(), {}});
+    auto& item = items.emplace_back(transfer_item{id, wish.ids.size(), points.size(), {}});
     wish.ids.insert(wish.ids.end(), points.begin(), points.end());
     if (text == texts->end() && !old_texts->contains(id)) continue;
     if (!planned.insert(id).second) return failure::validation("ids", "names the chunked text '" + id + "' more than once");
@@ -176,19 +190,14 @@ result<std::vector<transfer_item>> plan_transfer(const std::vector<std::string>&
   return items;
 }
 
-/// One code per item. What an item replaces is deleted only after it has arrived, and only if it is unchanged.
-reply<codes> finish_transfer(context& c, const transfer_wish& wish, const std::vector<transfer_item>& items, const codes& by_point) {
+codes codes_of_items(const std::vector<transfer_item>& items, const codes& by_point) {
   codes by_item;
-  auto removal = std::make_shared<write_command>();
   for (const auto& item : items) {
     auto code = ec::ok;
     for (auto i = item.first; i < item.first + item.count && code == ec::ok; ++i) code = i < by_point.size() ? by_point[i] : ec::precondition_failed;
     by_item.push_back(code);
-    if (code == ec::ok && !wish.repeated && !item.replaced.ids.empty()) removal->ops.emplace_back(item.replaced);
   }
-  if (!removal->ops.empty())
-    if (const auto removed = co_await c.db.write(c.scope, wish.destination, std::move(removal)); !removed) co_return removed.error();
-  co_return by_item;
+  return by_item;
 }
 
 }  // namespace
@@ -206,11 +215,13 @@ reply<codes> transfer(context& c, const std::string& source, const std::string& 
   if (const auto fits = co_await check_comparable(c, **from, **to); !fits) co_return fits.error();
   wish.target = (*to)->record().id;
   auto planning = c.db.read_disk(c.scope, [&] { return plan_transfer(*ids, **to, wish); });
-  const auto items = co_await std::move(planning);
+  auto items = co_await std::move(planning);
   if (!items) co_return items.error();
+  wish.items = std::move(*items);
+  const bool replaces = std::ranges::any_of(wish.items, [](const transfer_item& item) { return !item.replaced.ids.empty(); });
   // Apply cannot refuse a point that it would round: a replica that has lost the vector must reach the same outcome.
   const bool checks_here = remove && may_round((*from)->record().config.vectors, (*to)->record().config.vectors);
-  const bool at_home = !(*from)->record().spread && !(*to)->record().spread && !checks_here;
+  const bool at_home = !(*from)->record().spread && !(*to)->record().spread && !checks_here && (!replaces || c.db.all_speak(format_gate::release_0_3));
   auto work = at_home ? in_one_entry(c, wish) : step_by_step(c, wish);
   auto done = co_await std::move(work);
   if (at_home && !done && done.error().code == ec::not_ready) {
@@ -218,7 +229,7 @@ reply<codes> transfer(context& c, const std::string& source, const std::string& 
     if (to && (*to)->record().spread) done = co_await step_by_step(c, wish);  // since just now
   }
   if (!done) co_return done.error();
-  co_return co_await finish_transfer(c, wish, *items, *done);
+  co_return codes_of_items(wish.items, *done);
 }
 
 }  // namespace waggle::ops

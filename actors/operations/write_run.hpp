@@ -89,7 +89,8 @@ struct point_rewrite {
   /// and has no side effects.
   using planned = result<std::optional<update_point_op>>;
   std::function<planned(std::size_t place, const std::string& id, const point* stored)> plan;
-  bool in_pieces = false;  ///< the updates hold stored payloads, so the request's size does not bound an entry's
+  /// Each update is a new payload, and nothing else. The request's size does not bound those, so many are staged.
+  bool of_payloads = false;
   bool must_exist = false;
   entry_kind kind = entry_kind::unkeyed;
 };
@@ -97,6 +98,10 @@ reply<void> rewrite_points(write_run& run, std::vector<std::string> ids, const p
 /// The same for the points that the target's filter finds, a page at a time.
 reply<void> rewrite_matches(write_run& run, const point_rewrite& rewrite);
 bool meets(const write_condition& condition, const std::string& id, const point* stored);
+
+std::uint64_t new_staging_attempt();
+/// Frees the shards that have not committed, also after the request's deadline. If it fails, their lock expires.
+reply<write_outcome> abort_staging(write_run& run, std::uint64_t attempt);
 
 /// A queue after its first `fill`. If that finds a damaged file, it waits for the repair and selects again.
 reply<match_queue> select_matches(write_run& run, const match_queue::row_check& check, std::size_t added_bytes);

@@ -1,35 +1,23 @@
 #include "actors/protocol/build_pool.hpp"
 
-#include <limits>
+#include <algorithm>
 #include <utility>
+
+#include "actors/runtime/runtime.hpp"
 
 namespace waggle {
 
-class build_pool::turn final : public blocking_pool::task {
- public:
-  turn(build_pool& pool, order one) : pool_(pool), order_(std::move(one)) {}
+build_pool::build_pool(runtime& rt, std::shared_ptr<memory_budget> memory)
+    : rt_(rt), memory_(std::move(memory)), small_{memory_->limit() / 8, 0, {}}, large_{memory_->limit() / 4, 0, {}} {}
 
-  void run() noexcept override {  // a shard whose build got lost would never build again
-    std::atomic<bool> cancel{false};
-    const auto raise = [&cancel] { cancel = true; };
-    const std::stop_callback by_shard(order_.unwanted, raise), by_node(pool_.stopping_.get_token(), raise);
-    const auto tenant = order_.tenant;
-    if (!cancel && pool_.admit(order_)) order_.what(cancel);
-    pool_.release(order_);
-    pool_.pass_on(tenant);
-  }
-
- private:
-  build_pool& pool_;
-  order order_;
-};
-
-build_pool::build_pool(std::size_t threads_per_tenant, std::shared_ptr<memory_budget> memory)
-    : threads_per_tenant_(threads_per_tenant),
-      memory_(std::move(memory)),
-      small_{memory_->limit() / 8, 0, {}},
-      large_{memory_->limit() / 4, 0, {}},
-      threads_("build", threads_per_tenant + further_threads, std::numeric_limits<std::size_t>::max(), blocking_pool::rank::background) {}
+/// It must not throw: a shard whose build got lost would never build again.
+void build_pool::run(order& one) noexcept {
+  std::atomic<bool> cancel{false};
+  const auto raise = [&cancel] { cancel = true; };
+  const std::stop_callback by_shard(one.unwanted, raise), by_node(stopping_.get_token(), raise);
+  if (!cancel && admit(one)) one.what(cancel);
+  release(one);
+}
 
 void build_pool::submit(const tenant_id& tenant, std::stop_token unwanted, build what, std::uint64_t bytes) {
   if (bytes < memory_budget::small_bytes) bytes = 0;
@@ -41,6 +29,7 @@ bool build_pool::try_grant(order& one) {
   // One build of each share always runs, because sealing is what frees memory. Its end admits those that wait.
   if (share.granted != 0 && (share.granted + one.bytes > share.limit || memory_->used() + one.bytes > memory_->limit())) return false;
   share.granted += one.bytes;
+  ++share.holders[one.tenant];
   one.granted.resize(one.bytes);
   return true;
 }
@@ -48,9 +37,11 @@ bool build_pool::try_grant(order& one) {
 bool build_pool::admit(order& one) {
   if (one.granted.bytes() == one.bytes) return true;
   const std::lock_guard hold(lock_);
-  auto& waiting = share_of(one).waiting;
-  if (waiting.empty() && try_grant(one)) return true;
-  waiting.push_back(std::move(one));
+  auto& share = share_of(one);
+  // A tenant without a grant goes before those that have one.
+  const auto holds = [&share](const order& other) { return share.holders.contains(other.tenant); };
+  if ((share.waiting.empty() || (!holds(one) && std::ranges::all_of(share.waiting, holds))) && try_grant(one)) return true;
+  share.waiting.push_back(std::move(one));
   return false;
 }
 
@@ -61,43 +52,29 @@ void build_pool::release(order& one) {
   auto& share = share_of(one);
   share.granted -= one.bytes;
   one.granted.resize(0);
-  while (!share.waiting.empty() && try_grant(share.waiting.front())) admitted.splice(admitted.end(), share.waiting, share.waiting.begin());
+  if (--share.holders[one.tenant] == 0) share.holders.erase(one.tenant);
+  const auto goes_last = [&](const order& other) { return other.tenant == one.tenant || share.holders.contains(other.tenant); };
+  while (!share.waiting.empty()) {
+    auto next = std::ranges::find_if_not(share.waiting, goes_last);
+    if (next == share.waiting.end()) next = share.waiting.begin();
+    if (!try_grant(*next)) break;
+    admitted.splice(admitted.end(), share.waiting, next);
+  }
   hold.unlock();
   for (auto& next : admitted) enqueue(std::move(next));
 }
 
 void build_pool::enqueue(order one) {
   const auto tenant = one.tenant;
-  auto task = std::make_unique<turn>(*this, std::move(one));
-  std::unique_lock hold(lock_);
-  if (stopped()) return;
-  auto& own = lanes_[tenant];
-  if (own.admitted == threads_per_tenant_) return own.waiting.push_back(std::move(task));
-  ++own.admitted;
-  hold.unlock();
-  static_cast<void>(threads_.submit(std::move(task)));  // refused only after `stop`
-}
-
-void build_pool::pass_on(const tenant_id& tenant) {
-  std::unique_lock hold(lock_);
-  auto& own = lanes_.at(tenant);
-  if (own.waiting.empty()) {
-    if (--own.admitted == 0) lanes_.erase(tenant);
-    return;
-  }
-  auto next = std::move(own.waiting.front());
-  own.waiting.pop_front();
-  hold.unlock();
-  static_cast<void>(threads_.submit(std::move(next)));
+  // Refused only after `stop`.
+  static_cast<void>(rt_.submit(work_class::build, tenant, [this, own = std::move(one)]() mutable { run(own); }));
 }
 
 void build_pool::stop() {
-  stopping_.request_stop();
-  threads_.stop();
-  decltype(lanes_) dropped;  // they refer to actors, which may end with them: not under the lock
-  std::list<order> unadmitted;
+  if (!stopping_.request_stop()) return;
+  rt_.drain(work_class::build);
+  std::list<order> unadmitted;  // they refer to actors, which may end with them: not under the lock
   const std::lock_guard hold(lock_);
-  dropped.swap(lanes_);
   for (auto* share : {&small_, &large_}) unadmitted.splice(unadmitted.end(), share->waiting);
 }
 

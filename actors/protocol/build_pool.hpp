@@ -1,9 +1,6 @@
 #pragma once
-// Threads for segment builds, in the background and apart from the blocking pool, so that a build never keeps a log write waiting. A build
-// may take hours, so there are more threads than one tenant gets, and the kernel shares the cores between them (ADR 0007).
-// Owned by the node; any thread submits.
+// Admits segment builds to their scheduling class within the memory budget (ADR 0007). Owned by the node; any thread submits.
 #include <atomic>
-#include <deque>
 #include <functional>
 #include <list>
 #include <map>
@@ -11,20 +8,20 @@
 #include <mutex>
 #include <stop_token>
 
-#include "actors/runtime/blocking_pool.hpp"
 #include "base/ids.hpp"
 #include "base/memory_budget.hpp"
 
 namespace waggle {
 
+class runtime;
+
 class build_pool {
  public:
   /// Must not throw. `cancel` is raised when it shall give up.
   using build = std::function<void(const std::atomic<bool>& cancel)>;
-  /// Beside those of one tenant.
-  static constexpr std::size_t further_threads = 3;
 
-  explicit build_pool(std::size_t threads_per_tenant, std::shared_ptr<memory_budget> memory = std::make_shared<memory_budget>());
+  /// The runtime outlives it.
+  explicit build_pool(runtime& rt, std::shared_ptr<memory_budget> memory = std::make_shared<memory_budget>());
   ~build_pool() { stop(); }
 
   /// Runs `what` in its tenant's turn. `unwanted` or `stop` drop it while it waits, and cancel it while it runs. A shard has one build at a
@@ -35,11 +32,6 @@ class build_pool {
   bool stopped() const { return stopping_.stop_requested(); }
 
  private:
-  class turn;
-  struct lane {
-    std::size_t admitted = 0;  ///< to `threads_`
-    std::deque<std::unique_ptr<blocking_pool::task>> waiting;
-  };
   struct order {
     tenant_id tenant;
     std::stop_token unwanted;
@@ -51,24 +43,22 @@ class build_pool {
   struct memory_share {
     std::uint64_t limit, granted;
     std::list<order> waiting;
+    std::map<tenant_id, std::size_t> holders = {};  ///< of grants, and how many
   };
   void enqueue(order one);
+  void run(order& one) noexcept;
   /// False: the order has been moved to its share's queue.
   bool admit(order& one);
   void release(order& one);
   memory_share& share_of(const order& one) { return one.bytes < memory_->limit() / 32 ? small_ : large_; }
   /// Under lock_.
   bool try_grant(order& one);
-  /// One of the tenant's builds is over: its next one goes behind those of all others.
-  void pass_on(const tenant_id& tenant);
 
-  const std::size_t threads_per_tenant_;
+  runtime& rt_;
   const std::shared_ptr<memory_budget> memory_;
   memory_share small_, large_;  ///< under lock_
   std::stop_source stopping_;
   std::mutex lock_;
-  std::map<tenant_id, lane> lanes_;  ///< of tenants with builds; under lock_
-  blocking_pool threads_;
 };
 
 }  // namespace waggle

@@ -72,7 +72,7 @@ struct group_status {
   /// `index`: the committed entry that made them; 0: they are about to change, or were told.
   void set_members(std::vector<group_member> now, std::uint64_t index) {
     const std::lock_guard guard(lock_);
-    const bool same = std::ranges::equal(members_, now, [](const auto& a, const auto& b) { return a.id == b.id && a.votes == b.votes; });
+    const bool same = std::ranges::equal(members_, now, [](const auto& a, const auto& b) { return a.id == b.id && a.votes == b.votes && a.stands_by == b.stands_by; });
     members_ = std::move(now);
     members_index_ = index;
     members_updated.notify();

@@ -26,7 +26,7 @@ class group_set {
   };
 
   /// `alone`: there are no other nodes, so this one leads, whatever its disk does.
-  group_set(std::uint32_t count, bool alone) : all_(std::max(replication_groups_max, count)), hashed_(std::max(1u, count)), size_(hashed_), alone_(alone) {
+  group_set(group_hash founded, bool alone) : all_(std::max(replication_groups_max, founded.count)), hashed_(founded), size_(founded.count), alone_(alone) {
     for (std::uint32_t i = 0; i < all_.size(); ++i) all_[i].id = group_id(i);
   }
 
@@ -34,7 +34,7 @@ class group_set {
   auto end() const { return all_.begin() + size(); }
   std::uint32_t size() const { return size_; }
   /// How many the cluster was created with: tenant ids hash to these.
-  std::uint32_t hashed() const { return hashed_; }
+  group_hash hashed() const { return hashed_; }
   /// Also for a group's actor that starts before `size` counts it.
   const std::vector<std::uint64_t>& first_voters(group_id id) const { return all_[id.value].first_voters; }
   const group& control() const { return all_.front(); }
@@ -122,7 +122,7 @@ class group_set {
   }
 
   std::vector<group> all_;  ///< the first `size_` exist
-  const std::uint32_t hashed_;
+  const group_hash hashed_;
   std::atomic<std::uint32_t> size_;
   std::mutex growth_lock_;
   spawner spawn_;

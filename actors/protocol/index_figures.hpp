@@ -17,6 +17,7 @@ struct index_figures {
   std::array<std::atomic<std::int64_t>, static_cast<std::size_t>(index_kind::count_)> live{};
   /// Segment files that did not hold and were rebuilt from points.
   std::atomic<std::uint64_t> segments_rejected{0};
+  std::atomic<std::uint64_t> staged_writes{0};  ///< that this node has begun
   /// Called after each build of a segment, with its seconds, on a build thread.
   std::function<void(double)> built = [](double) {};
   /// Called when what a tenant's awake shards hold in memory has changed, mapped segment files included; on any thread.

@@ -78,7 +78,10 @@ struct node_services : group_services {
   std::shared_ptr<loaded_shards> loaded = std::make_shared<loaded_shards>();
   std::shared_ptr<open_graphs> graphs = std::make_shared<open_graphs>();
   request_retention request_ids = {};  ///< as configured
+  bool always_bounds_entries = false;  ///< durability.stage_writes
 
+  /// Other tenants would wait for a large log entry.
+  bool bounds_entries() const { return always_bounds_entries || rt.activity().is_shared(); }
   /// What an entry with a request id carries: nothing while a member could not read it.
   request_retention retention_for_entries() const {
     constexpr std::uint32_t retention_since = 18;  // peer_wire::speaks

@@ -82,7 +82,7 @@ void show_applied(group_status& status, const state_machine& machine) {
 void show_members(group_status& status, const raft_core& core) {
   if (!core.running() || status.elsewhere) return;
   std::vector<group_member> now;
-  for (const auto& m : core.members()) now.push_back({m.id, m.role == raft_role::voter, core.matched(m.id)});
+  for (const auto& m : core.members()) now.push_back({m.id, m.role == raft_role::voter, core.matched(m.id), m.role == raft_role::standby});
   status.set_members(std::move(now), core.members_committed() ? core.members_index() : 0);
 }
 
@@ -98,6 +98,7 @@ result<void> change_members(raft_core& core, const change_member& wanted, raft_c
   switch (wanted.what) {
     case change_member::act::add: return core.add_member(wanted.member, wanted.address, std::move(done));
     case change_member::act::vote: return core.assign_role(wanted.member, raft_role::voter, std::move(done));
+    case change_member::act::stand_by: return core.assign_role(wanted.member, raft_role::standby, std::move(done));
     case change_member::act::remove: return core.remove_member(wanted.member, std::move(done));
     case change_member::act::lead: break;
   }

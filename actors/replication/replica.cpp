@@ -6,6 +6,7 @@
 #include "actors/protocol/peer_network.hpp"
 #include "actors/replication/refusals.hpp"
 #include "base/log.hpp"
+#include "storage/apply/snapshot_task.hpp"
 
 namespace waggle {
 namespace {
@@ -71,7 +72,11 @@ void replica::open() {
     else
       state->status = machine.error();
   };
-  if (!world_.run(std::move(work), [this, state] { opened(*state); })) retry_open();
+  const auto unowned = [work = std::move(work)] {
+    work();
+    return replica_world::shares();
+  };
+  if (!world_.run(replica_world::job_kind::apply, unowned, [this, state] { opened(*state); })) retry_open();
 }
 
 void replica::retry_open() {
@@ -110,7 +115,11 @@ rocks_raft_storage::executor replica::storage_executor() {
         if (generation == generation_) done(*outcome);
       });
     };
-    auto queued = world_.run([work = std::move(work), outcome] { *outcome = work(); }, finish);
+    auto write = [work = std::move(work), outcome, owners = std::exchange(logged_for_, {})] {
+      *outcome = work();
+      return owners;
+    };
+    auto queued = world_.run(replica_world::job_kind::log, std::move(write), finish);
     if (queued) return;
     // Refused work is answered like failed work, later: the core must not end inside its own call.
     *outcome = std::move(queued);
@@ -196,6 +205,7 @@ void replica::begin_anew(const failure& why) {
   to_apply_.clear();
   for (auto& [index, answer] : std::exchange(in_log_, {})) answer(unconfirmed_write(why));
   for (auto& w : pending_.take_all()) w.answer(refused_write(why));
+  parked_.take_overdue(INT64_MAX, [&why](const waiting_write& w) { w.answer(refused_write(why)); });
   for (auto& f : std::exchange(forgetting_, {})) f.answer(refused_write(why));
   watch_.end_all();
   if (!applying_) open();
@@ -364,6 +374,7 @@ void replica::append() {
   for (auto& w : pending_.take(limits::proposal_batch_entries_max, limits::proposal_batch_bytes_max, admit)) {
     peer_waits_ |= w.what.from_peer;
     logged_bytes_ += w.what.entry->size();
+    logged_for_.emplace_back(w.what.owner, w.what.entry->size());
     batch.push_back(std::move(*w.what.entry));
     writers.push_back(std::move(w.answer));
   }
@@ -400,19 +411,42 @@ void replica::start_apply() {
   entries->erase(later, entries->end());
   for (const auto& e : *entries) applied_indexes_.push_back(e.index);
   auto outcome = std::make_shared<result<applied_batch>>();
-  auto work = [machine = machine_.get(), entries, outcome] { *outcome = machine->apply(*entries); };
+  auto work = [machine = machine_.get(), entries, outcome] {
+    *outcome = machine->apply(*entries);
+    return *outcome ? (*outcome)->work : replica_world::shares();
+  };
   auto then = [this, entries, outcome, began_us = node_.time.steady_us()] {
     if (const auto now_us = node_.time.steady_us(); *outcome)
       for (const auto& owner : (*outcome)->bulk_owners) write_window_.pause(owner, now_us - began_us, now_us);
     // Those that it has left come next; after a failure they come from the log again.
     if (*outcome && core_)
       to_apply_.insert(to_apply_.begin(), std::make_move_iterator(entries->begin() + std::ssize((*outcome)->outcomes)), std::make_move_iterator(entries->end()));
+    if (*outcome && core_) park_refused(**outcome, *entries);
     applied(*outcome);
   };
-  if (auto queued = world_.run(std::move(work), std::move(then)); !queued) {
+  if (auto queued = world_.run(replica_world::job_kind::apply, std::move(work), std::move(then)); !queued) {
     applying_ = false;
     fail(queued.error());
   }
+}
+
+/// Those whose lock has ended are queued before its owner hears of that, and so go before its next write.
+void replica::park_refused(const applied_batch& batch, std::vector<committed_entry>& entries) {
+  for (std::size_t i = 0; i < batch.outcomes.size(); ++i) {
+    if (batch.outcomes[i].code != ec::not_ready || batch.outcomes[i].message != staged_write_running) continue;
+    auto node = in_log_.extract(entries[i].index.value);
+    if (node.empty()) continue;
+    // Its writer may be on another node, which waits to hear that the entry is committed.
+    const propose again{batch.work[i].first, std::make_shared<std::string>(std::move(entries[i].bytes)), false, true};
+    parked_.park(again.owner, {again, std::move(node.mapped())}, node_.time.steady_us());
+  }
+  const auto queue = [this](waiting_write w) {
+    const auto owner = w.what.owner;
+    const auto bytes = w.what.entry->size();
+    pending_.push(owner, std::move(w), bytes);
+  };
+  for (const auto& change : batch.catalog)
+    if (change.dropped || !change.record.locked()) parked_.take_of(change.record.owner, queue);
 }
 
 void replica::applied(result<applied_batch>& batch) {

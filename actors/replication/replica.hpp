@@ -21,6 +21,7 @@
 #include "actors/replication/disk_guard.hpp"
 #include "actors/replication/group_commit.hpp"
 #include "actors/replication/membership.hpp"
+#include "actors/replication/parked_writes.hpp"
 #include "actors/replication/passed_on.hpp"
 #include "actors/replication/state_watch.hpp"
 #include "actors/replication/write_queue.hpp"
@@ -35,8 +36,13 @@ class replica_world {
  public:
   using call = std::function<void()>;
 
+  using shares = std::vector<std::pair<tenant_id, std::uint64_t>>;
+  /// Returns for whom it has worked, and in what proportion.
+  using job = std::function<shares()>;
+  enum class job_kind : std::uint8_t { log, apply };
+
   /// `work` where it may block, then `done` on the replica's thread, later. A failure: the node stops, and calls neither.
-  virtual result<void> run(call work, call done) = 0;
+  virtual result<void> run(job_kind kind, job work, call done) = 0;
   /// On the replica's thread, later.
   virtual void after(std::chrono::microseconds pause, call done) = 0;
   /// The same for who is on another thread. The replica lives as long as this function.
@@ -110,6 +116,7 @@ class replica {
   result<void> may_change(const change_member& wanted) const;
 
   void start_apply();
+  void park_refused(const applied_batch& batch, std::vector<committed_entry>& entries);
   void applied(result<applied_batch>& batch);
   void tell_and_answer(applied_batch batch);
   void rest();
@@ -138,6 +145,8 @@ class replica {
 
   write_queue<waiting_write> pending_;
   std::map<std::uint64_t, writer> in_log_;
+  parked_writes<waiting_write> parked_;
+  replica_world::shares logged_for_;  ///< the bytes of the next log write
   bool peer_waits_ = false;  ///< for one of them, which it answers when it has applied it
   group_commit gathering_;
   write_window write_window_;

@@ -65,7 +65,11 @@ void replica::rest() {
   rests_us_ = now_us + look_us;
   const bool writes = std::exchange(logged_bytes_, 0) >= hardly_written;
   if (!writes && core_->log_bytes() >= worth_it && core_->members().size() == 1) core_->forget(status_.applied);
-  if (group_ == group_id{} && !status_.disk_full) static_cast<void>(world_.run([&kv = node_.kv] { static_cast<void>(kv.rest()); }, [] {}));
+  const auto rest_store = [&kv = node_.kv] {
+    static_cast<void>(kv.rest());
+    return replica_world::shares();
+  };
+  if (group_ == group_id{} && !status_.disk_full) static_cast<void>(world_.run(replica_world::job_kind::apply, rest_store, [] {}));
 }
 
 void replica::tick() {
@@ -81,6 +85,7 @@ void replica::tick() {
       node_.time.steady_us() % beat_us() < tick_us ? core_->beat() : core_->tick();
       status_.disk_full = disk_.full();
       go_on_forgetting();
+      parked_.take_overdue(node_.time.steady_us(), [](const waiting_write& w) { w.answer(refused_write(failure(ec::not_ready))); });
       watch_.end_waits(node_.time.steady_us());
       rest();
       show_members(status_, *core_);

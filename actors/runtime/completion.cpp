@@ -36,7 +36,7 @@ bool completion::begin_wait(asio::steady_timer& timer, const asio::any_io_execut
   if (ready()) return false;
   timer_ = &timer;
   executor_ = executor;
-  home_ = strand_tenant() ? nullptr : worker::current();  // a strand has no thread of its own
+  home_ = running_strand() ? nullptr : worker::current();  // a strand has no thread of its own
   return true;
 }
 

@@ -3,11 +3,11 @@
 // times as dear; the steady clock also counts the time in which the host ran somebody else, and a tenant must not be
 // charged, nor sent to the back of the queue, for that. So short items are timed by the steady clock, and what
 // seems long is checked against the CPU clock. One per worker, used by its thread only.
-#include <time.h>
-
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+
+#include "base/thread_cpu.hpp"
 
 namespace waggle {
 
@@ -27,13 +27,6 @@ class cpu_meter {
     const std::int64_t spent = std::min(wall, cpu - marked_cpu_ns_);
     mark(to, cpu);
     return spent;
-  }
-
-  /// Of the calling thread, exactly.
-  static std::int64_t thread_cpu_ns() {
-    timespec t;
-    clock_gettime(CLOCK_THREAD_CPUTIME_ID, &t);
-    return t.tv_sec * std::int64_t{1'000'000'000} + t.tv_nsec;
   }
 
  private:

@@ -5,6 +5,7 @@
 #include <future>
 #include <set>
 
+#include "actors/runtime/fair_queue.hpp"
 #include "actors/runtime/fiber_stack.hpp"
 #include "actors/runtime/jobs.hpp"
 #include "base/work_limit.hpp"
@@ -16,23 +17,24 @@ struct fiber_pool::carrier {
   static constexpr std::size_t spare_stacks_max = 16;
 
   carrier(runtime& rt, const std::atomic<bool>& pool_stopped)
-      : stopped(pool_stopped),
-        queue(
-            {}, 1, [&rt](const tenant_id& tenant, std::int64_t ns, std::int64_t) { rt.charge(tenant, ns / 1000); },
-            blocking_pool::rank::of_requests, "fiber") {}
+      : stopped(pool_stopped), queue(thread, {}, [&rt](const tenant_id& tenant, std::int64_t ns, std::int64_t) {
+          rt.charge(tenant, ns / 1000);
+        }) {}
+  ~carrier() { thread.stop(); }
 
   /// The queue is longer than a tenant has fibers, so it refuses a job only after `stop`.
   void post(const tenant_id& tenant, std::function<void()> step) {
     static_cast<void>(queue.submit(tenant, std::make_unique<job_of<std::function<void()>>>(std::move(step))));
   }
-  std::pair<std::size_t, std::size_t> load() const { return {queue.depth() + (busy ? 1 : 0), fibers}; }
+  std::pair<std::size_t, std::size_t> load() const { return {queue.stats().waiting + (busy ? 1 : 0), fibers}; }
 
   const std::atomic<bool>& stopped;
   std::atomic<bool> busy{false};
   std::size_t fibers = 0;                                  ///< under the pool's lock
   std::set<std::shared_ptr<fiber>> suspended;              ///< only for its thread
   std::vector<std::unique_ptr<fiber_stack>> spare_stacks;  ///< likewise
-  long_jobs queue;
+  thread_pool thread{"fiber", thread_rank::normal, 1};
+  fair_queue queue;
 };
 
 /// Used only on its carrier's thread.
@@ -175,7 +177,8 @@ void fiber_pool::stop() {
       unwound.set_value();
     });
     done.wait();
-    on->queue.stop();
+    on->queue.close();
+    on->thread.stop();
   }
 }
 

@@ -1,11 +1,12 @@
 #pragma once
-// Decides where one request's handler runs, and records how long it took (ADR 0068). A protocol takes a ticket around
+// Decides where one request's handler runs (ADR 0068, 0120). A protocol takes a ticket around
 // everything that it does for a tenant, except using the connection. Lives in the session's coroutine.
 #include <boost/asio/awaitable.hpp>
 #include <optional>
 #include <string_view>
 #include <utility>
 
+#include "actors/runtime/request_cost.hpp"
 #include "actors/runtime/runtime.hpp"
 #include "actors/runtime/tenant_strand.hpp"
 #include "base/clock.hpp"
@@ -14,18 +15,14 @@ namespace waggle {
 
 class handler_ticket {
  public:
-  /// The nil tenant of standalone mode has no neighbours, so only its large inputs leave the session.
+  /// Without neighbours, only huge inputs leave the session. Probes and scrapes have no tenant, and wait for no bulk
+  /// work.
   handler_ticket(runtime& rt, const tenant_id& tenant, std::string_view function, std::size_t input_bytes)
-      : rt_(rt), options_{tenant, 0, input_bytes > large_input_bytes}, queued_(options_.large_input) {
-    if (queued_ || (tenant.is_nil() && !rt.handlers().has_tenants())) return;
-    options_.slot = handler_history::slot_of(tenant, function, input_bytes);
-    began_us_ = system_clock().steady_us();
-    queued_ = rt.handlers().place(options_.slot, began_us_) != handler_place::session;
-  }
-  ~handler_ticket() {
-    if (began_us_ == 0) return;
-    const auto now_us = system_clock().steady_us();
-    rt_.handlers().record_request(options_.tenant, options_.slot, now_us - began_us_, now_us);
+      : rt_(rt), options_{tenant} {
+    if (!tenant.is_nil()) rt.activity().note(tenant, system_clock().steady_us());
+    const auto cost = cost_of_handler(function, input_bytes);
+    queued_ = cost == handler_cost::huge || (cost != handler_cost::light && rt.activity().is_shared());
+    options_.in_bulk = cost == handler_cost::huge || (cost == handler_cost::heavy && !tenant.is_nil());
   }
   handler_ticket(const handler_ticket&) = delete;
   handler_ticket& operator=(const handler_ticket&) = delete;
@@ -55,8 +52,7 @@ class handler_ticket {
 
   runtime& rt_;
   strand_options options_;
-  bool queued_;
-  std::int64_t began_us_ = 0;  ///< 0: not recorded
+  bool queued_ = false;
 };
 
 }  // namespace waggle

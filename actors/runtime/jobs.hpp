@@ -1,6 +1,6 @@
 #pragma once
 // Functions that a coroutine awaits: `run_job` as CPU work of a tenant, queued behind what that tenant already asked for;
-// `run_blocking` on the pool. Call from a coroutine on a worker's context; it goes on there.
+// `run_in` in a scheduling class. Call from a coroutine on a worker's context; it goes on there.
 #include <boost/asio/awaitable.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <exception>
@@ -12,6 +12,7 @@
 
 #include "actors/runtime/completion.hpp"
 #include "actors/runtime/runtime.hpp"
+#include "actors/runtime/tenant_strand.hpp"
 
 namespace waggle {
 
@@ -78,33 +79,39 @@ boost::asio::awaitable<typename job_detail::outcome<F>::type> run_job(runtime& r
   co_return set->take_one(ec::shutting_down);
 }
 
-/// The same beside the workers, for what would take one too long.
+/// The same in a scheduling class. `owner` is nil for the node's own work.
 template <class F>
-boost::asio::awaitable<typename job_detail::outcome<F>::type> run_long_job(runtime& rt, tenant_id tenant, F fn, long_kind kind = long_kind::query) {
+boost::asio::awaitable<typename job_detail::outcome<F>::type> run_in(runtime& rt, work_class in, tenant_id owner, F fn) {
   using value = typename job_detail::outcome<F>::value;
   auto set = std::make_shared<answers<value>>(1);
-  auto queued = rt.submit_long(tenant, job_detail::answering{std::move(fn), owed_answer<value>(set, 0, ec::shutting_down)}, kind);
+  auto queued = rt.submit(in, owner, job_detail::answering{std::move(fn), owed_answer<value>(set, 0, ec::shutting_down)});
   if (!queued) co_return queued.error();
   co_await completion::wait(set, completion::no_deadline);
   co_return set->take_one(ec::shutting_down);
 }
 
-/// Runs `fn()`, which returns `result<T>` or a plain T, on a pool. Errors as `run_job`.
+/// A short call that may block. That of a heavy handler stays in its class.
 template <class F>
-boost::asio::awaitable<typename job_detail::outcome<F>::type> run_on(runtime& rt, pool_kind where, F fn) {
-  using value = typename job_detail::outcome<F>::value;
-  auto set = std::make_shared<answers<value>>(1);
-  auto queued =
-      rt.submit_to(where, job_detail::answering{std::move(fn), owed_answer<value>(set, 0, ec::shutting_down)});
-  if (!queued) co_return queued.error();
-  co_await completion::wait(set, completion::no_deadline);
-  co_return set->take_one(ec::shutting_down);
+auto run_blocking(runtime& rt, const tenant_id& owner, F fn) {
+  const auto* turn = running_strand();
+  return run_in(rt, turn != nullptr && turn->in_bulk ? work_class::bulk : work_class::read, owner, std::move(fn));
 }
-
-/// What may block.
+/// For the tenant whose handler is running, if it is queued; else for the node.
 template <class F>
 auto run_blocking(runtime& rt, F fn) {
-  return run_on(rt, pool_kind::blocking, std::move(fn));
+  const auto* turn = running_strand();
+  return run_blocking(rt, turn != nullptr ? turn->tenant : tenant_id{}, std::move(fn));
+}
+
+/// Decodes a large input. Unlike other bulk work, it is part of `cpu_us`.
+template <class F>
+auto run_decoding(runtime& rt, const tenant_id& tenant, F fn) {
+  return run_in(rt, work_class::bulk, tenant, [&rt, tenant, fn = std::move(fn)]() mutable {
+    const auto began_ns = thread_cpu_ns();
+    auto decoded = fn();
+    rt.internal_scheduler().meter(tenant, thread_cpu_ns() - began_ns);
+    return decoded;
+  });
 }
 
 }  // namespace waggle

@@ -174,6 +174,7 @@ void ready_queue::charge_extra(flow& owner, std::int64_t ns, std::int64_t waited
   owner.deficit_ns_ -= ns;
   owner.waited_ns_ += static_cast<std::uint64_t>(waited_ns);
   owner.cpu_ns_ += static_cast<std::uint64_t>(ns);
+  owner.total_ns += static_cast<std::uint64_t>(ns);
 }
 
 bool ready_queue::forget(const tenant_id& tenant) {

@@ -35,11 +35,13 @@ class ready_queue {
    public:
     std::size_t depth() const { return depth_; }
     std::uint64_t cpu_ns() const { return cpu_ns_; }
-    tenant_time spent() const { return {cpu_ns_ / 1000, waited_ns_ / 1000}; }
+    tenant_time spent() const { return {cpu_ns_ / 1000, waited_ns_ / 1000, total_ns / 1000}; }
     tenant_id tenant;       ///< whose it is; nil: the system's
     std::size_t slice = 0;  ///< messages per resume, set and adapted by the scheduler
     std::int64_t job_ns = 0;  ///< what its jobs take, lately; kept by the scheduler
     std::uint64_t taken_us = 0;  ///< of its time, by who bills it
+    std::uint64_t total_ns = 0, total_taken_us = 0;  ///< the same of all its work
+    bool is_due = false;                             ///< the scheduler has listed it for who bills it
 
    private:
     friend class ready_queue;
@@ -88,8 +90,13 @@ class ready_queue {
   void charge(flow& owner, std::int64_t ns);
   /// Time spent for a tenant outside of the queue, e.g. parsing its request; and waited.
   void charge_extra(flow& owner, std::int64_t ns, std::int64_t waited_ns = 0);
-  /// Time that counts for its turn, but not for its total.
-  void charge_unmetered(flow& owner, std::int64_t ns) { owner.deficit_ns_ -= ns; }
+  /// Time that counts for its turn, and `total_ns`, but not for `cpu_ns`.
+  void charge_unmetered(flow& owner, std::int64_t ns) {
+    owner.deficit_ns_ -= ns;
+    owner.total_ns += static_cast<std::uint64_t>(ns);
+  }
+  /// The reverse, for time that is charged as work too.
+  void meter(flow& owner, std::int64_t ns) { owner.cpu_ns_ += static_cast<std::uint64_t>(ns); }
   /// Drops the total of a tenant that is gone; false while it has something queued or running.
   bool forget(const tenant_id& tenant);
 

@@ -11,8 +11,7 @@
 #include <chrono>
 #include <thread>
 
-#include "actors/runtime/tenant_strand.hpp"
-#include "base/clock.hpp"
+#include "actors/runtime/scheduling_classes.hpp"
 
 namespace waggle {
 
@@ -78,18 +77,8 @@ runtime::runtime(const runtime_options& options)
       scheduler_(core_->workers),
       clock_(core_->clock),
       system_(core_->system),
-      pool_("blocking", options.blocking_threads, options.blocking_queue_max),
-      long_pool_("long", scheduler_.size(), options.blocking_queue_max, blocking_pool::rank::background),
-      long_jobs_(options, scheduler_.size(),
-                 [this](const tenant_id& tenant, std::int64_t ns, std::int64_t waited_ns) {
-                   scheduler_.charge_job(tenant, ns, waited_ns);
-                 },
-                 blocking_pool::rank::urgent, "long-job", options.spare_threads),
-      intake_(options, scheduler_.size(), [this](const tenant_id& tenant, std::int64_t ns, std::int64_t) { scheduler_.charge(tenant, ns / 1000); },
-              blocking_pool::rank::bulk, "long-job", options.spare_threads),
-      handler_pool_(options, scheduler_.size(), nullptr, blocking_pool::rank::bulk, "handler", options.spare_threads),
-      read_pool_(options, std::max<std::size_t>(2, scheduler_.size()), nullptr, blocking_pool::rank::bulk, "read", options.spare_threads),
-      slices_([this] { return handler_history_.is_shared(system_clock().steady_us()); }) {
+      classes_(std::make_unique<scheduling_classes>(options, scheduler_)),
+      slices_([this] { return activity_.is_shared(); }) {
   scheduler_.start(system_);
 }
 
@@ -109,19 +98,13 @@ runtime::~runtime() {
   left->push_back(std::move(core_));
 }
 
-result<void> runtime::submit_task(pool_kind where, std::unique_ptr<blocking_pool::task> task) {
-  // The blocking pool is FIFO, and every write waits for it twice. A busy tenant's handlers must not fill it.
-  if (const auto* tenant = strand_tenant(); tenant && where == pool_kind::blocking) {
-    strand_uses_disk();
-    return submit_long(*tenant, [queued = std::move(task)] { queued->run(); }, long_kind::read);
-  }
-  blocking_pool* const pools[] = {&pool_, &long_pool_, &backup_pool_, &cluster_backup_pool_};
-  return pools[static_cast<std::size_t>(where)]->submit(std::move(task));
+result<void> runtime::submit_job(work_class in, const tenant_id& owner, std::unique_ptr<job> what) {
+  return (*classes_)[in].submit(owner, std::move(what));
 }
 
-bool runtime::forget(const tenant_id& tenant) {
-  return std::ranges::all_of(fair_pools_, [&tenant](long_jobs* pool) { return pool->forget(tenant); }) && scheduler_.forget(tenant);
-}
+void runtime::drain(work_class of) { (*classes_)[of].drain(); }
+
+bool runtime::forget(const tenant_id& tenant) { return classes_->forget(tenant) && scheduler_.forget(tenant); }
 
 void runtime::adopt_actor(caf::strong_actor_ptr root) {
   std::lock_guard guard(roots_lock_);
@@ -150,11 +133,7 @@ stop_report runtime::stop() {
   if (!std::exchange(stopped_, true)) {
     stopping_.store(true, std::memory_order_release);
     scheduler_.refuse_jobs();
-    backup_pool_.stop();
-    cluster_backup_pool_.stop();
-    pool_.stop();
-    long_pool_.stop();
-    for (auto* pool : fair_pools_) pool->stop();
+    classes_->stop();
     end_actors();
     scheduler_.close();
     clock_.shut();
@@ -164,13 +143,7 @@ stop_report runtime::stop() {
 
 runtime_stats runtime::stats() const {
   runtime_stats out;
-  out.blocking_depth = pool_.depth();
-  out.blocking_running = pool_.running();
-  out.jobs_thrown = pool_.thrown() + long_pool_.thrown();
-  for (const auto* pool : fair_pools_) {
-    out.long_depth += pool->depth();
-    out.jobs_thrown += pool->thrown();
-  }
+  classes_->fill(out);
   out.actors = system_.registry().running();
   scheduler_.fill(out);
   return out;

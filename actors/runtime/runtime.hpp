@@ -1,8 +1,7 @@
 #pragma once
-// The node's threads: workers that run sessions, actors and tenants' jobs; a pool for what blocks; the actor system; its clock.
+// The node's threads: workers that run sessions, actors and tenants' jobs; scheduling classes for the rest; the actor system; its clock.
 // One per node, owned by `main`. Everything here may be called from any thread; `stop` and the destructor not from its own.
 // Sockets, acceptors and timers made on `context(i)` must be gone before the runtime is.
-#include <array>
 #include <atomic>
 #include <boost/asio/io_context.hpp>
 #include <caf/actor_cast.hpp>
@@ -12,25 +11,16 @@
 #include <vector>
 
 #include "actors/runtime/actor_clock.hpp"
-#include "actors/runtime/blocking_pool.hpp"
-#include "actors/runtime/handler_history.hpp"
 #include "actors/runtime/job.hpp"
-#include "actors/runtime/long_jobs.hpp"
 #include "actors/runtime/scheduler.hpp"
 #include "actors/runtime/slice_timer.hpp"
+#include "actors/runtime/tenant_activity.hpp"
 #include "actors/runtime/types.hpp"
 #include "base/error.hpp"
 
 namespace waggle {
 
-/// For what may block, and for computations too long for a worker, whose sockets would wait.
-/// Tenant backups and cluster backups each have a pool, because they sleep on their threads when they are throttled.
-enum class pool_kind : std::uint8_t { blocking, long_work, backup, cluster_backup };
-inline constexpr std::size_t backup_pool_threads = 4, backup_pool_queue_max = 10'000;
-
-/// Long jobs of each kind have threads of their own: no search waits while the body of a large write is read.
-/// `handler` and `read` take over work from sessions and from the blocking pool, which is not metered there or here.
-enum class long_kind : std::uint8_t { query, intake, handler, read };
+class scheduling_classes;
 
 class runtime {
  public:
@@ -56,25 +46,17 @@ class runtime {
     return scheduler_.submit(tenant, what);
   }
 
-  /// The same beside the workers, where it may take its time. See `run_long_job`.
+  /// The same in a scheduling class, where it may take its time or block. It is charged to `owner`, which is nil for the
+  /// node's own work. See `run_in`.
   template <class F>
-  result<void> submit_long(const tenant_id& tenant, F fn, long_kind kind = long_kind::query) {
-    return fair_pools_[static_cast<std::size_t>(kind)]->submit(tenant, std::make_unique<job_of<F>>(std::move(fn)));
+  result<void> submit(work_class in, const tenant_id& owner, F fn) {
+    return submit_job(in, owner, std::make_unique<job_of<F>>(std::move(fn)));
   }
+  /// Refuses the class's jobs from now on, drops those that wait, and waits for the others.
+  void drain(work_class of);
   /// Whether the tenant's queries were long, lately: then the next one should not begin on a worker.
   bool has_long_jobs(const tenant_id& tenant) const { return scheduler_.has_long_jobs(tenant); }
-  handler_history& handlers() { return handler_history_; }
-
-  /// Runs `fn()` on one of the pools beside the workers, under the same terms. See `run_on`.
-  template <class F>
-  result<void> submit_to(pool_kind where, F fn) {
-    return submit_task(where, std::make_unique<blocking_fn<F>>(std::move(fn)));
-  }
-  /// For actors. One may run inside a handler's turn, and its work must not go to that tenant's queue.
-  template <class F>
-  result<void> submit_blocking(F fn) {
-    return pool_.submit(std::make_unique<blocking_fn<F>>(std::move(fn)));
-  }
+  tenant_activity& activity() { return activity_; }
 
   /// `stop` ends adopted actors, last one first, each before the next. They end their own children.
   template <class Handle>
@@ -112,36 +94,19 @@ class runtime {
   asio_actor_clock& internal_clock() { return clock_; }
 
  private:
-  template <class F>
-  class blocking_fn final : public blocking_pool::task {
-   public:
-    explicit blocking_fn(F fn) : fn_(std::move(fn)) {}
-    void run() override { fn_(); }
-
-   private:
-    F fn_;
-  };
   struct core;
 
   void adopt_actor(caf::strong_actor_ptr root);
   void end_actors();
-  result<void> submit_task(pool_kind where, std::unique_ptr<blocking_pool::task> task);
+  result<void> submit_job(work_class in, const tenant_id& owner, std::unique_ptr<job> what);
 
   const runtime_options options_;
   std::unique_ptr<core> core_;  ///< what actors point to
   scheduler& scheduler_;
   asio_actor_clock& clock_;
   caf::actor_system& system_;
-  blocking_pool pool_;
-  blocking_pool long_pool_;
-  blocking_pool backup_pool_{"backups", backup_pool_threads, backup_pool_queue_max, blocking_pool::rank::background};
-  blocking_pool cluster_backup_pool_{"backups", backup_pool_threads, backup_pool_queue_max, blocking_pool::rank::background};
-  long_jobs long_jobs_;
-  long_jobs intake_;
-  long_jobs handler_pool_;
-  long_jobs read_pool_;
-  const std::array<long_jobs*, 4> fair_pools_{&long_jobs_, &intake_, &handler_pool_, &read_pool_};  ///< by long_kind
-  handler_history handler_history_;
+  const std::unique_ptr<scheduling_classes> classes_;
+  tenant_activity activity_;
   slice_timer slices_;
   std::atomic<bool> stopping_{false};
   std::mutex stop_lock_;

@@ -11,8 +11,9 @@
 #include <string>
 
 #include "actors/runtime/actor_parts.hpp"
-#include "actors/runtime/blocking_pool.hpp"
 #include "actors/runtime/spare_memory.hpp"
+#include "actors/runtime/thread_pool.hpp"
+#include "base/available_cores.hpp"
 
 // Why no wake-up is ever lost. A worker is *engaged* while it drains or a token (a posted drain) waits in its io_context.
 // Invariant, whenever lock_ is free: engaged >= min(queue depth, workers).
@@ -45,8 +46,8 @@ void look_for_rest(std::shared_ptr<boost::asio::steady_timer> timer, std::int64_
   waiting.async_wait([timer = std::move(timer), worked_ns](const boost::system::error_code& ended) mutable {
     if (ended) return;
     constexpr std::int64_t hardly = std::chrono::nanoseconds(spare_memory_kept).count() / 100;
-    if (cpu_meter::thread_cpu_ns() - worked_ns < hardly) give_back_spare_memory();
-    look_for_rest(std::move(timer), cpu_meter::thread_cpu_ns());
+    if (thread_cpu_ns() - worked_ns < hardly) give_back_spare_memory();
+    look_for_rest(std::move(timer), thread_cpu_ns());
   });
 }
 
@@ -60,7 +61,7 @@ worker* worker::current() { return t_worker; }
 
 scheduler::scheduler(const runtime_options& options)
     : options_(options), queue_(options.quantum_us * 1000, std::min(slice_messages_first, options.slice_messages_max)) {
-  const std::size_t n = options.workers ? options.workers : std::max(1u, std::thread::hardware_concurrency());
+  const std::size_t n = options.workers ? options.workers : available_cores();
   for (std::size_t i = 0; i < n; ++i) workers_.push_back(std::make_unique<worker>(*this, i));
 }
 
@@ -72,9 +73,9 @@ void scheduler::start(caf::actor_system& sys) {
     w->thread_ = std::thread([this, &sys, w = w.get()] {
       pthread_setname_np(pthread_self(), ("worker-" + std::to_string(w->index_)).c_str());
       t_worker = w;
-      blocking_pool::rank_this_thread(blocking_pool::rank::urgent);
+      rank_this_thread(thread_rank::foreground);
       sys.thread_started();
-      look_for_rest(std::make_shared<boost::asio::steady_timer>(*w->context_), cpu_meter::thread_cpu_ns());
+      look_for_rest(std::make_shared<boost::asio::steady_timer>(*w->context_), thread_cpu_ns());
       for (bool again = true; again;) {
         try {
           w->context_->run();
@@ -388,6 +389,43 @@ void scheduler::charge(const tenant_id& tenant, std::int64_t us) {
   queue_.charge_extra(queue_.flow_of(tenant), std::max<std::int64_t>(0, us) * 1000);
 }
 
+void scheduler::charge_work(const tenant_id& tenant, std::int64_t ns, bool delays_turn) {
+  constexpr std::uint64_t busy_us = 500'000;
+  std::lock_guard guard(lock_);
+  auto* owner = &queue_.flow_of(tenant);
+  queue_.charge_unmetered(*owner, delays_turn ? ns : 0);
+  if (!delays_turn) owner->total_ns += static_cast<std::uint64_t>(ns);
+  if (const auto payer = payers_.find(tenant); payer != payers_.end()) {
+    const auto moved_ns = std::exchange(owner->total_ns, 0);
+    owner = &queue_.flow_of(payer->second);
+    owner->total_ns += moved_ns;
+  }
+  if (owner->total_ns / 1000 - owner->total_taken_us >= busy_us && !std::exchange(owner->is_due, true)) busy_tenants_.push_back(owner->tenant);
+}
+
+void scheduler::meter(const tenant_id& tenant, std::int64_t ns) {
+  std::lock_guard guard(lock_);
+  queue_.meter(queue_.flow_of(tenant), ns);
+}
+
+void scheduler::charge_to(const tenant_id& annex, const tenant_id& owner) {
+  std::lock_guard guard(lock_);
+  payers_.try_emplace(annex, owner);
+}
+
+std::uint64_t scheduler::take_total_cpu_us(const tenant_id& tenant) {
+  std::lock_guard guard(lock_);
+  auto& f = queue_.flow_of(tenant);
+  f.is_due = false;
+  const auto spent_us = f.total_ns / 1000;
+  return spent_us - std::exchange(f.total_taken_us, spent_us);
+}
+
+std::vector<tenant_id> scheduler::take_busy_tenants() {
+  std::lock_guard guard(lock_);
+  return std::exchange(busy_tenants_, {});
+}
+
 void scheduler::charge_job(const tenant_id& tenant, std::int64_t ns, std::int64_t waited_ns) {
   std::lock_guard guard(lock_);
   auto& owner = queue_.flow_of(tenant);
@@ -403,6 +441,7 @@ bool scheduler::has_long_jobs(const tenant_id& tenant) const {
 
 bool scheduler::forget(const tenant_id& tenant) {
   std::lock_guard guard(lock_);
+  erase_if(payers_, [&tenant](const auto& one) { return one.second == tenant; });
   return queue_.forget(tenant);
 }
 

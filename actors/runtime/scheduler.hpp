@@ -119,6 +119,15 @@ class scheduler {
   std::vector<std::pair<tenant_id, tenant_time>> totals() const;
   std::uint64_t take_cpu_us(const tenant_id& tenant);
   void charge(const tenant_id& tenant, std::int64_t us);
+  /// Work outside of `cpu_us`. With `delays_turn` it also counts for fairness on the workers.
+  void charge_work(const tenant_id& tenant, std::int64_t ns, bool delays_turn);
+  /// Counts time that is charged as work in `cpu_us` too.
+  void meter(const tenant_id& tenant, std::int64_t ns);
+  /// From now on the work of `annex` counts as that of `owner`.
+  void charge_to(const tenant_id& annex, const tenant_id& owner);
+  std::uint64_t take_total_cpu_us(const tenant_id& tenant);
+  /// Tenants with much work that was not taken, each once.
+  std::vector<tenant_id> take_busy_tenants();
   /// A job of it ran elsewhere.
   void charge_job(const tenant_id& tenant, std::int64_t ns, std::int64_t waited_ns);
   /// Its jobs took longer than `long_job_us`, lately.
@@ -129,6 +138,8 @@ class scheduler {
   using steady = std::chrono::steady_clock;
   enum class pushed_by { other, drainer };
   ready_queue::flow& flow_of(const tenant_id* tenant);
+  tenant_map<tenant_id> payers_;  ///< of annexes; under `lock_`, as the next
+  std::vector<tenant_id> busy_tenants_;
   worker* wake_for(std::size_t wanted);
   std::size_t wanted(pushed_by who) const;
   void engage(worker& w, bool worker::* flag);

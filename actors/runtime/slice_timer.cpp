@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "actors/runtime/blocking_pool.hpp"
+#include "actors/runtime/thread_pool.hpp"
 
 namespace waggle {
 namespace {
@@ -85,7 +85,7 @@ slice_timer::slice_timer(std::function<bool()> is_wanted)
 
 void slice_timer::run(const std::stop_token& stop) {
   pthread_setname_np(pthread_self(), "slices");
-  blocking_pool::rank_this_thread(blocking_pool::rank::timer);
+  rank_this_thread(thread_rank::timer);
   std::mutex lock;
   std::condition_variable_any stopped;
   std::unique_lock hold(lock);

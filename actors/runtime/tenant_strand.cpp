@@ -1,7 +1,5 @@
 #include "actors/runtime/tenant_strand.hpp"
 
-#include <algorithm>
-#include <atomic>
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/execution.hpp>
@@ -14,15 +12,12 @@
 #include <mutex>
 #include <utility>
 
-#include "actors/runtime/cpu_meter.hpp"
 #include "actors/runtime/runtime.hpp"
-#include "base/clock.hpp"
 
 namespace waggle {
 namespace {
 
-thread_local const tenant_id* t_strand_tenant = nullptr;
-thread_local bool t_turn_used_disk = false;
+thread_local const strand_options* t_running_strand = nullptr;
 
 /// Asio's own strand must not outlive its io_context, but a `completion` that an actor holds keeps its executor longer.
 class tenant_strand : public std::enable_shared_from_this<tenant_strand> {
@@ -31,9 +26,6 @@ class tenant_strand : public std::enable_shared_from_this<tenant_strand> {
       : rt_(rt), options_(options), home_(std::move(home)) {}
 
   boost::asio::execution_context& context() const { return boost::asio::query(home_, boost::asio::execution::context); }
-
-  /// Of the turns that have ended.
-  queue_bypass::sample cost(std::int64_t tenant_us) const { return {cpu_us_, tenant_us, used_disk_}; }
 
   void push(std::unique_ptr<job> step) {
     {
@@ -64,9 +56,8 @@ class tenant_strand : public std::enable_shared_from_this<tenant_strand> {
 
   void schedule() {
     turn next(shared_from_this(), false);
-    if (options_.large_input ||
-        rt_.handlers().place(options_.slot, system_clock().steady_us()) == handler_place::pool) {
-      static_cast<void>(rt_.submit_long(options_.tenant, std::move(next), long_kind::handler));
+    if (options_.in_bulk) {
+      static_cast<void>(rt_.submit(work_class::bulk, options_.tenant, std::move(next)));
       return;
     }
     std::unique_ptr<job> queued = std::make_unique<job_of<turn>>(std::move(next));
@@ -84,22 +75,14 @@ class tenant_strand : public std::enable_shared_from_this<tenant_strand> {
   }
 
   void run() {
-    const auto began_ns = cpu_meter::thread_cpu_ns();
-    const auto* outer = std::exchange(t_strand_tenant, &options_.tenant);
+    const auto* outer = std::exchange(t_running_strand, &options_);
     std::exception_ptr thrown;
     try {
       pop()->resume(nullptr, 1);
     } catch (...) {
       thrown = std::current_exception();
     }
-    t_strand_tenant = outer;
-    const auto cpu_us = (cpu_meter::thread_cpu_ns() - began_ns) / 1000;
-    cpu_us_ += cpu_us;
-    if (std::exchange(t_turn_used_disk, false)) used_disk_ = true;
-    // Large inputs are recognized by their size, and say nothing about the tenant's small requests.
-    // Probes and scrapes must not wait for the pool.
-    if (!options_.large_input && !options_.tenant.is_nil())
-      rt_.handlers().record_turn(options_.slot, cpu_us, system_clock().steady_us());
+    t_running_strand = outer;
     if (keep_turn()) schedule();
     if (thrown) std::rethrow_exception(thrown);
   }
@@ -123,8 +106,6 @@ class tenant_strand : public std::enable_shared_from_this<tenant_strand> {
   std::mutex lock_;
   std::list<std::unique_ptr<job>> steps_;
   bool scheduled_ = false;
-  std::atomic<std::int64_t> cpu_us_ = 0;
-  std::atomic<bool> used_disk_ = false;
 };
 
 struct tenant_executor {
@@ -145,18 +126,12 @@ struct tenant_executor {
 
 }  // namespace
 
-const tenant_id* strand_tenant() { return t_strand_tenant; }
-
-void strand_uses_disk() { t_turn_used_disk = true; }
+const strand_options* running_strand() { return t_running_strand; }
 
 boost::asio::awaitable<void> run_on_strand(runtime& rt, strand_options options, boost::asio::awaitable<void> work) {
   const boost::asio::any_io_executor home = co_await boost::asio::this_coro::executor;
   const tenant_executor queued{std::make_shared<tenant_strand>(rt, options, home)};
   const boost::asio::any_io_executor executor(queued);
-  const auto tenant_us = [&] { return static_cast<std::int64_t>(rt.spent(options.tenant).cpu_us); };
-  const auto before_us = tenant_us();
-  auto& bypass = rt.handlers().bypass();
-  if (!options.large_input) bypass.begin(options.slot);
   std::exception_ptr thrown;
   try {
     auto running = boost::asio::co_spawn(executor, std::move(work), boost::asio::use_awaitable);
@@ -165,10 +140,7 @@ boost::asio::awaitable<void> run_on_strand(runtime& rt, strand_options options, 
     thrown = std::current_exception();
   }
   // If the last turn ran on the caller's own worker, Asio has resumed the caller inside of that turn.
-  if (strand_tenant() != nullptr) co_await boost::asio::post(home, boost::asio::use_awaitable);
-  if (!options.large_input)
-    bypass.end(options.slot, queued.strand->cost(std::max(tenant_us(), before_us) - before_us),
-               system_clock().steady_us());
+  if (running_strand() != nullptr) co_await boost::asio::post(home, boost::asio::use_awaitable);
   if (thrown) std::rethrow_exception(thrown);
 }
 

@@ -1,10 +1,12 @@
 #pragma once
 // Plain values of the runtime: its options, what it counts, and the mix-in that says whose CPU time an actor spends.
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <string>
 
+#include "actors/runtime/work_class.hpp"
 #include "base/ids.hpp"
 #include "base/limits.hpp"
 
@@ -17,9 +19,8 @@ inline constexpr std::int64_t request_io_us = 30;
 
 struct runtime_options {
   std::size_t workers = 0;  ///< 0 = one per core
-  std::size_t blocking_threads = limits::blocking_threads_default;
-  std::size_t blocking_queue_max = 1024;      ///< waiting functions, those that run not counted
-  std::size_t spare_threads = 2;              ///< of each pool of long jobs, for tenants that have none running
+  std::size_t blocking_slots = limits::blocking_threads_default;  ///< at least, of each class that waits for the disk
+  std::size_t spare_slots = 2;                ///< of a class, for tenants that have no job running in it
   std::size_t jobs_per_tenant_max = 16384;    ///< queued items of one tenant; more are refused with ec::queue_full
   std::int64_t quantum_us = 500;              ///< CPU time a tenant may use per round
   std::int64_t drain_budget_us = 200;         ///< then sockets get their turn
@@ -37,9 +38,12 @@ struct runtime_stats {
   std::size_t active_tenants = 0;   ///< that have something in the queue
   std::size_t known_tenants = 0;    ///< that have a CPU total
   std::size_t engaged_workers = 0;  ///< draining or about to
-  std::size_t long_depth = 0;       ///< long jobs that wait
-  std::size_t blocking_depth = 0;
-  std::size_t blocking_running = 0;
+  struct of_class {
+    std::size_t waiting = 0, running = 0;
+    std::uint64_t cpu_us = 0;
+  };
+  std::array<of_class, work_class_count> classes{};
+  const of_class& operator[](work_class of) const { return classes[static_cast<std::size_t>(of)]; }
   std::size_t actors = 0;
   std::uint64_t resumes = 0;
   std::uint64_t session_turns = 0;  ///< of these: an actor that a session ran itself (`direct_call`)
@@ -52,6 +56,7 @@ struct runtime_stats {
 struct tenant_time {
   std::uint64_t cpu_us = 0;
   std::uint64_t queued_us = 0;  ///< ready, and not run: of its actors and jobs together
+  std::uint64_t total_cpu_us = 0;  ///< `cpu_us`, and its handlers, applies, loads, builds and jobs
 };
 
 struct stop_report {

@@ -36,6 +36,7 @@ shard_host::reply<shard_reply> shard_host::answer(shard_call call, std::int64_t 
   if (is_annex(call.owner)) co_return failure(ec::bad_request);
   if (!group) co_return failure(ec::not_ready);
   const auto annex = annex_of(call.owner, call.group, groups.hashed());
+  with_.node.rt.internal_scheduler().charge_to(annex, call.owner);
   if (call.pin != 0) co_return co_await use_pin(call, annex);
   const auto staleness = co_await may_answer(*group->status, call.what == kind::ask ? call.age_ms : std::nullopt);
   if (!staleness) co_return staleness.error();
@@ -109,18 +110,22 @@ shard_host::reply<shard_reply> shard_host::carry_out(shard_call& call, tenant_id
       if (!found) return found.error();
       return std::move(out);
     }
-    const auto at = call.what == kind::pin ? with_.node.kv.snapshot(annex) : nullptr;
+    std::shared_ptr<const kv_snapshot> at;
+    if (call.what == kind::pin || call.what == kind::ask) {
+      at = with_.node.kv.snapshot(annex);
+      if (auto held = held_snapshot_of(with_.node.kv, annex, call.shard)) at = std::move(held);
+    }
     const auto account = account_of(request.who(), call.shard, at.get());
     if (!account) return account.error();
     out.account = *account;
     if (call.what == kind::ask) {
-      auto text = collection_store::answer(with_.node.kv, nullptr, annex, call.shard, call.body);
+      auto text = collection_store::answer(with_.node.kv, at.get(), annex, call.shard, call.body);
       if (!text) return text.error();
       out.body = std::move(*text);
     }
     if (call.what == kind::ask || call.what == kind::pin)
       if (auto whole = check_not_restoring(with_.node.kv, at.get(), tenant_keyspace(request.who()), call.shard); !whole) return whole.error();
-    if (!at) return std::move(out);
+    if (!at || call.what != kind::pin) return std::move(out);
     out.number = std::bit_cast<std::array<std::uint64_t, 2>>(random_uuid_v4())[0];  // never 0: it has the version's bits
     const std::lock_guard guard(lock_);
     pins_[out.number] = {at, steady_now_us()};
@@ -139,7 +144,7 @@ shard_host::reply<shard_reply> shard_host::write(shard_call& call, call_context&
   if (call.body.size() <= limits::body_bytes_on_worker_max)
     entry = read();
   else
-    entry = co_await run_long_job(with_.node.rt, charged, std::move(read), long_kind::intake);
+    entry = co_await run_decoding(with_.node.rt, charged, std::move(read));
   if (!entry) co_return entry.error();
   if (entry->parts.size() != 1) co_return failure(ec::bad_request);
   auto command = std::make_shared<write_command>();

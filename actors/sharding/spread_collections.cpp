@@ -155,7 +155,7 @@ spread_collections::reply<void> spread_collections::find_tenants() {
       return !calls_.stopping();
     });
   };
-  if (const auto listed = co_await run_on(with_.node.rt, pool_kind::long_work, std::move(list)); !listed) co_return listed;
+  if (const auto listed = co_await run_in(with_.node.rt, work_class::maintenance, tenant_id{}, std::move(list)); !listed) co_return listed;
   for (const auto& tenant : led) {
     if (calls_.stopping()) break;
     const auto found = co_await load_chores(tenant);

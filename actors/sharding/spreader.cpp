@@ -66,7 +66,7 @@ spreader::reply<void> spreader::spread(tenant_context who, collection_record rec
   // Each round has what was written during the one before. Writers that are faster than that are held now and then, and so fall behind.
   constexpr int rounds_max = 8;
   for (int round = 0; round < rounds_max; ++round) {
-    const auto copied = co_await copy_changes(work, work.changes_max, pool_kind::long_work);
+    const auto copied = co_await copy_changes(work, work.changes_max, work_class::maintenance);
     if (!copied) co_return copied.error();
     if (round == 0 && *copied >= limits::graph_rows_min) {
       if (const auto built = co_await build_graphs(work); !built) co_return built;
@@ -166,7 +166,7 @@ spreader::reply<void> spreader::found_shards(copying& work) {
   co_return co_await send_notes(work);
 }
 
-spreader::reply<std::size_t> spreader::copy_changes(copying& work, std::size_t most, pool_kind where) {
+spreader::reply<std::size_t> spreader::copy_changes(copying& work, std::size_t most, work_class where) {
   for (std::size_t changes = 0;;) {
     result<change_page> next = failure(ec::internal_error);
     const std::function<result<void>(const collection_store&)> read = [&](const collection_store& source) {
@@ -217,7 +217,7 @@ spreader::reply<void> spreader::cut_over_shards(copying& work) {
     co_return unlocked;
   }
   // Writes that the last try held get their turn meanwhile.
-  if (const auto copied = co_await copy_changes(work, page_changes, pool_kind::blocking); !copied) co_return copied.error();
+  if (const auto copied = co_await copy_changes(work, page_changes, work_class::read); !copied) co_return copied.error();
   auto& gate = writer_.gate();
   const auto closed = gate.close(work.record);
   auto draining = gate.released.wait([&] { return gate.is_drained(work.record); }, std::chrono::milliseconds(hold_ms));
@@ -226,7 +226,7 @@ spreader::reply<void> spreader::cut_over_shards(copying& work) {
   // One may have begun just before the gate closed. A refused fence would cost the whole copy.
   if (const auto idle = co_await fence(work.record, spread_step::kind::fence, no_attempt, &work); !idle) co_return idle;
   if (const auto same = co_await check_snapshots(work); !same) co_return same;
-  if (const auto copied = co_await copy_changes(work, held_changes_max, pool_kind::blocking); !copied) co_return copied.error();
+  if (const auto copied = co_await copy_changes(work, held_changes_max, work_class::read); !copied) co_return copied.error();
   if (!work.counted) co_return failure(ec::conflict, "Too many changes remain to be copied");
   // The gate does not stop expiry, another leader, or a write that timed out.
   auto done = co_await fence(work.record, spread_step::kind::fence, work.state.first, &work);
@@ -242,7 +242,7 @@ spreader::reply<void> spreader::cut_over_shards(copying& work) {
 spreader::reply<void> spreader::switch_over(copying& work) {
   if (const auto same = co_await check_snapshots(work); !same) co_return same;
   if (const auto sent = co_await send_notes(work); !sent) co_return sent;
-  if (const auto copied = co_await copy_changes(work, held_changes_max, pool_kind::blocking); !copied) co_return copied.error();
+  if (const auto copied = co_await copy_changes(work, held_changes_max, work_class::read); !copied) co_return copied.error();
   if (!work.counted) co_return failure(ec::conflict, "Too many changes remain to be copied");
   const auto replies = co_await call_shards(kind::look, work.record.owner, work.state, nullptr);
   if (const auto asked = unless_failed(replies); !asked) co_return asked;

@@ -37,10 +37,10 @@ class spreader {
   /// Gives the new shards the collection's notes, if those have changed: they say how to index texts and payloads.
   reply<void> send_notes(copying& work);
   /// Until none is left, or about `most` were copied; tells how many.
-  reply<std::size_t> copy_changes(copying& work, std::size_t most, pool_kind where);
+  reply<std::size_t> copy_changes(copying& work, std::size_t most, work_class where);
   /// Runs `read` on the collection's present shards.
-  reply<void> read_source(copying& work, pool_kind where, const std::function<result<void>(const collection_store&)>& read);
-  reply<void> write_shards(const copying& work, std::vector<shard_ops> parts, pool_kind where);
+  reply<void> read_source(copying& work, work_class where, const std::function<result<void>(const collection_store&)>& read);
+  reply<void> write_shards(const copying& work, std::vector<shard_ops> parts, work_class where);
   /// Until the new shards have the collection's snapshots, and no others.
   reply<void> copy_snapshots(copying& work);
   /// CONFLICT: that is no longer so.

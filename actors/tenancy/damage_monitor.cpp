@@ -34,7 +34,7 @@ void write_text_or_null(json_writer& w, std::string_view name, const std::string
     w.member(name, text);
 }
 
-void write_damage(json_writer& w, const damage_report& one, const kv_store& kv, std::uint32_t hashed_groups) {
+void write_damage(json_writer& w, const damage_report& one, const kv_store& kv, group_hash hashed_groups) {
   std::optional<collection_record> record;
   if (one.tenant && one.collection) {
     if (is_annex(*one.tenant))
@@ -67,7 +67,7 @@ task_group::task damage_monitor::step() {
   const bool has_reports = !node_.kv.damage().empty();
   if (!std::exchange(had_reports_, has_reports) && !has_reports) co_return;
   auto work = [this] { review(); };
-  static_cast<void>(co_await run_on(node_.rt, pool_kind::blocking, work));
+  static_cast<void>(co_await run_in(node_.rt, work_class::read, tenant_id{}, work));
 }
 
 void damage_monitor::review() {
@@ -194,7 +194,7 @@ boost::asio::awaitable<result<std::string>> damage_monitor::describe() const {
     w.end_array().end_object();
     return out;
   };
-  co_return co_await run_on(node_.rt, pool_kind::blocking, write);
+  co_return co_await run_in(node_.rt, work_class::read, tenant_id{}, write);
 }
 
 }  // namespace waggle

@@ -15,7 +15,7 @@
 namespace waggle {
 namespace {
 /// A compaction keeps its caller waiting for long, and no tenant's request needs this pool.
-constexpr auto reclaim_pool = pool_kind::cluster_backup;
+constexpr auto reclaim_pool = work_class::backup;
 
 std::uint64_t bytes_of_store(const kv_store& kv) {
   const auto stats = kv.stats();
@@ -123,7 +123,7 @@ boost::asio::awaitable<void> disk_reclaimer::collect() {
   constexpr std::uint64_t range_bytes_min = 16U << 10;
   constexpr std::size_t ranges_max = 4096;
   auto find = [this] { return node_.kv.find_garbage(system_clock().steady_us(), stopping_); };
-  auto found = co_await run_on(node_.rt, reclaim_pool, find);
+  auto found = co_await run_in(node_.rt, reclaim_pool, tenant_id{}, find);
   if (!found) co_return;
   for (auto& range : *found) {
     const auto shard = shard_with_points_at(range.begin);
@@ -139,7 +139,7 @@ boost::asio::awaitable<void> disk_reclaimer::trim_changes(shard_key shard) {
   constexpr std::int64_t retry_us = 10'000'000;
   if (stopping_ || !entries_.groups().leads(shard.owner) || !node_.all_speak(change_trim_protocol)) co_return;
   auto plan = [this, shard] { return plan_change_trim(node_.kv, shard); };
-  const auto steps = co_await run_on(node_.rt, reclaim_pool, plan);
+  const auto steps = co_await run_in(node_.rt, reclaim_pool, shard.owner, plan);
   if (!steps || steps->empty()) co_return;
   for (const auto& step : *steps) {
     if (stopping_) co_return;
@@ -183,7 +183,7 @@ boost::asio::awaitable<bool> disk_reclaimer::load_for_rewrite(shard_key collecti
   const auto who = co_await grants_.grant(collection.owner);
   if (!who) co_return who.error().code != ec::tenant_not_found;
   auto inspect = [this, &who, id = collection.collection] { return name_if_wasteful(node_, *who, id); };
-  const auto name = co_await run_on(node_.rt, reclaim_pool, inspect);
+  const auto name = co_await run_in(node_.rt, reclaim_pool, collection.owner, inspect);
   if (!name || stopping_) co_return true;
   if (name->empty()) co_return false;
   const open_tenant find{*who};
@@ -231,7 +231,7 @@ boost::asio::awaitable<void> disk_reclaimer::truncate_log(group_id id) {
 boost::asio::awaitable<void> disk_reclaimer::compact(bool everything) {
   constexpr std::int64_t pause_us_min = 10'000'000, pause_us_max = 30'000'000;
   auto measure = [this] { return bytes_of_store(node_.kv); };
-  const auto measured = co_await run_on(node_.rt, reclaim_pool, measure);
+  const auto measured = co_await run_in(node_.rt, reclaim_pool, tenant_id{}, measure);
   const std::uint64_t before = measured ? *measured : 0;
   if (everything) co_await sharing_.step(true, garbage_);
   const auto logs = logs_to_truncate(everything);
@@ -244,7 +244,7 @@ boost::asio::awaitable<void> disk_reclaimer::compact(bool everything) {
     after = bytes_of_store(node_.kv);
     return outcome;
   };
-  const auto done = co_await run_on(node_.rt, reclaim_pool, work);
+  const auto done = co_await run_in(node_.rt, reclaim_pool, tenant_id{}, work);
   const auto ended_us = node_.time.steady_us();
   next_round_us_ = ended_us + std::clamp(3 * (ended_us - began_us), pause_us_min, pause_us_max);
 

@@ -42,7 +42,7 @@ boost::asio::awaitable<void> ended_points::run() {
   while (!tasks_.cancelled()) {
     const auto began_us = node_.time.steady_us();
     auto look = [this, after] { return find_next(after); };
-    const auto next = co_await run_on(node_.rt, pool_kind::long_work, std::move(look));
+    const auto next = co_await run_in(node_.rt, work_class::maintenance, tenant_id{}, std::move(look));
     looked_us += node_.time.steady_us() - began_us;
     if (!next) log_event(log_level::warn, "tenants", "the scan for expired points failed", {{"why", next.error().log_text}});
     after = next ? *next : std::nullopt;
@@ -58,7 +58,7 @@ boost::asio::awaitable<void> ended_points::clean(tenant_id tenant) {
   while (who && !tasks_.cancelled()) {
     const auto began_us = node_.time.steady_us();
     auto look = [this, &who] { return find_ended(*who); };
-    auto ended = co_await run_on(node_.rt, pool_kind::long_work, std::move(look));
+    auto ended = co_await run_in(node_.rt, work_class::maintenance, tenant, std::move(look));
     if (!ended || !*ended) co_return;  // a database that can't be used is told of elsewhere
     log_entry entry(std::move(**ended));
     const bool is_step = holds_one_of<snapshot_task_op>(entry.parts.front().ops.front());

@@ -64,7 +64,7 @@ boost::asio::awaitable<void> history_upkeep::run() {
   while (!tasks_.cancelled()) {
     const auto began_us = node_.time.steady_us();
     auto look = [this, after, kept] { return kept ? find_kept(after) : find_new(after); };
-    const auto next = co_await run_on(node_.rt, pool_kind::long_work, std::move(look));
+    const auto next = co_await run_in(node_.rt, work_class::maintenance, tenant_id{}, std::move(look));
     looked_us += node_.time.steady_us() - began_us;
     if (!next) log_event(log_level::warn, "tenants", "the upkeep of point-in-time recovery data failed", {{"why", next.error().log_text}});
     after = next && all_understand_() ? *next : std::nullopt;

@@ -21,7 +21,7 @@
 namespace waggle {
 namespace {
 /// It has a low priority, and no tenant's request needs it.
-constexpr auto scrub_pool = pool_kind::cluster_backup;
+constexpr auto scrub_pool = work_class::backup;
 constexpr char begin_scrub = 'B';
 
 /// An empty file, whose modification time carries the schedule over restarts.
@@ -127,13 +127,13 @@ task_group::task scrubber::step() {
     tenants = tenants_with_files(with_.node);
     return scrub_database(std::nullopt);
   };
-  note_error(co_await run_on(with_.node.rt, scrub_pool, shared));
+  note_error(co_await run_in(with_.node.rt, scrub_pool, tenant_id{}, shared));
   for (const auto& owner : tenants)
     if (pacer_.admit(0)) co_await scrub_tenant(owner);
   auto quarantined = [this] { return scrub_quarantined_records(with_.node.kv, with_.node.data_dir, observer()); };
-  note_error(co_await run_on(with_.node.rt, scrub_pool, quarantined));
+  note_error(co_await run_in(with_.node.rt, scrub_pool, tenant_id{}, quarantined));
   auto touch = [this] { std::ofstream(last_scrub_file(with_.node)).close(); };
-  if (pacer_.admit(0)) note_error(co_await run_on(with_.node.rt, scrub_pool, touch));
+  if (pacer_.admit(0)) note_error(co_await run_in(with_.node.rt, scrub_pool, tenant_id{}, touch));
 
   const std::lock_guard lock(mutex_);
   activity_ = activity::idle;
@@ -166,7 +166,7 @@ task_group::task scrubber::scrub_tenant(tenant_id owner) {
     to.found = [&segments](scrub_finding found) { segments.push_back(std::move(found)); };
     return scrub_segments(with_.node, *who, to);
   };
-  note_error(co_await run_on(with_.node.rt, scrub_pool, verify));
+  note_error(co_await run_in(with_.node.rt, scrub_pool, tenant_id{}, verify));
   for (auto& found : segments) {
     auto& damage = with_.node.kv.damage();
     damage.report({damage_kind::corrupt_file, owner, found.collection, found.file, found.problem});

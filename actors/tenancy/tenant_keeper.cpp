@@ -322,7 +322,7 @@ tenant_keeper::reply<key_ring::rotation> tenant_keeper::change_operator_key() {
   const auto guard = guard_of(with_.node.data_dir);
   if (!guard) co_return failure(ec::conflict, "The data of this node is not encrypted: tenancy.encryption.enabled is false");
   auto work = [keys = guard->keys] { return keys->rotate(); };
-  auto done = co_await run_on(with_.node.rt, pool_kind::long_work, std::move(work));
+  auto done = co_await run_in(with_.node.rt, work_class::maintenance, tenant_id{}, std::move(work));
   if (done)
     log_event(log_level::warn, "tenants", "the data keys are wrapped with the current master key",
               {{"before", done->before}, {"now", done->now}, {"keys", done->keys}});

@@ -130,7 +130,7 @@ class tenant_state final : public tenant_actor::base,
       if (e.actor) caf::anon_send_exit(*e.actor, caf::exit_reason::user_shutdown);
     by_name_.clear();
     // Freeing it takes too long for a worker.
-    if (graph_) static_cast<void>(node_.rt.submit_blocking([unused = std::move(graph_)] {}));
+    if (graph_) static_cast<void>(node_.rt.submit(work_class::bulk, owner_, [unused = std::move(graph_)] {}));
     anon_send(group_, detach_tenant{owner_, address()});
   }
 
@@ -178,7 +178,7 @@ class tenant_state final : public tenant_actor::base,
             auto catalog = load_catalog(node.kv, node.data_dir / to_string(owner), owner);
             caf::anon_send(self, tenant_loaded{std::make_shared<decltype(catalog)>(std::move(catalog))});
           };
-          node_.rt.submit_blocking(std::move(fn));
+          node_.rt.submit(work_class::read, owner_, std::move(fn));
         },
         [this](const failure& why) {
           delayed_send(this, std::chrono::seconds(1), tenant_loaded{std::make_shared<result<std::vector<collection_record>>>(why)});

@@ -117,7 +117,7 @@ tenant_keeper::reply<void> tenant_keeper::remove_from_disk(tenant_context who, l
     if (auto purged = purge(node.kv, who); !purged) return purged;
     return is_barred ? remove_files(node.data_dir / to_string(tenant)) : result<void>();
   };
-  co_return co_await run_on(with_.node.rt, pool_kind::long_work, std::move(work));
+  co_return co_await run_in(with_.node.rt, work_class::maintenance, tenant_id{}, std::move(work));
 }
 
 boost::asio::awaitable<void> tenant_keeper::purge_again(tenant_id tenant, std::uint64_t position) {
@@ -130,7 +130,7 @@ boost::asio::awaitable<void> tenant_keeper::purge_again(tenant_id tenant, std::u
       if (purged) std::filesystem::remove(note_of(node, unpurged, tenant, position));
       return purged;
     };
-    const auto done = co_await run_on(with_.node.rt, pool_kind::long_work, std::move(work));
+    const auto done = co_await run_in(with_.node.rt, work_class::maintenance, tenant_id{}, std::move(work));
     if (done) co_return;
     if (done.error().code != ec::not_ready)
       log_event(log_level::error, "tenants", "an erased tenant's points can't be removed from the store's files; it is tried again",
@@ -194,7 +194,7 @@ tenant_keeper::reply<void> tenant_keeper::clean_up_after(tenant_id tenant, stand
       std::error_code not_empty;
       std::filesystem::remove(directory, not_empty);
     };
-    if (const auto gone = co_await run_on(with_.node.rt, pool_kind::long_work, std::move(remove)); !gone) co_return gone;
+    if (const auto gone = co_await run_in(with_.node.rt, work_class::maintenance, tenant_id{}, std::move(remove)); !gone) co_return gone;
   }
   if (sweep_backups_)
     if (const auto swept = co_await sweep_backups_(tenant, erased.standing.since_ms); !swept) co_return swept;

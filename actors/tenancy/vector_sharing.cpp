@@ -12,7 +12,7 @@
 
 namespace waggle {
 namespace {
-constexpr auto sharing_pool = pool_kind::cluster_backup;
+constexpr auto sharing_pool = work_class::backup;
 /// A shard has settled when it has built nothing for the first time span. One that keeps building waits the second.
 constexpr std::int64_t settled_us = 5'000'000, unsettled_us_max = 600'000'000;
 
@@ -71,7 +71,7 @@ boost::asio::awaitable<void> vector_sharing::step(bool everything, std::vector<k
     if (enabled_) schedule(shard);
   if (const bool all = everything || !has_searched_; all || !watched_.empty()) {
     auto find = [this, all, everything] { return all ? find_all(everything) : find_with_deleted_files(); };
-    const auto found = co_await run_on(node_.rt, sharing_pool, find);
+    const auto found = co_await run_in(node_.rt, sharing_pool, tenant_id{}, find);
     if (!found) co_return;
     has_searched_ = true;
     for (const auto& shard : *found) schedule(shard);
@@ -97,7 +97,7 @@ boost::asio::awaitable<void> vector_sharing::settle(shard_key shard, sharing_mod
   if (!who) co_return;
   const tenant_keyspace keys(*who);
   auto work = [&] { return share_vectors(node_.kv, keys, shard, shard_directory(node_, shard), mode, stop_); };
-  auto done = co_await run_on(node_.rt, sharing_pool, work);
+  auto done = co_await run_in(node_.rt, sharing_pool, shard.owner, work);
   if (!done) {
     next.due_us = node_.time.steady_us() + (settled_us << std::min(next.failures, doublings_max));
     // The first failure may only be a merge that has replaced a file.

@@ -55,7 +55,7 @@ tenant_copies::reply<void> tenant_copies::export_all(durable_job& attempt, tenan
 tenant_copies::reply<void> tenant_copies::write_files(durable_job& attempt, tenant_context from, copy_job& job, export_folder& folder) {
   auto begin = [this, from, &folder]() -> result<tenant_view> {
     if (auto begun = folder.begin(); !begun) return begun.error();
-    auto view = tenant_view::take(with_.node.kv, from, with_.node.time.unix_ms());
+    auto view = tenant_view::take_between_writes(with_.node.kv, from, with_.node.time.unix_ms());
     const auto pinned = view ? view->pin(with_.node.pin_shards) : result<void>();
     return pinned ? std::move(view) : pinned.error();
   };

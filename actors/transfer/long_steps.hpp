@@ -12,7 +12,7 @@ template <class Step>
 boost::asio::awaitable<std::invoke_result_t<Step&>> run_patiently(runtime& rt, durable_job& job, Step& step) {
   while (true) {
     auto once = [&step] { return step(); };
-    auto done = co_await run_on(rt, pool_kind::long_work, std::move(once));
+    auto done = co_await run_in(rt, work_class::maintenance, job.slot.owner, std::move(once));
     if (done || done.error().code != ec::queue_full || job.stopped()) co_return done;
     co_await job.sleep(std::chrono::seconds(1));
   }

@@ -53,7 +53,7 @@ result<void> remove_source_files(const std::filesystem::path& directory) {
 
 boost::asio::awaitable<result<std::string>> migration_digest(const node_services& node, const durable_job& job,
                                                              tenant_context owner, const collection_record& of) {
-  return run_on(node.rt, pool_kind::long_work, [&node, &job, owner, &of]() -> result<std::string> {
+  return run_in(node.rt, work_class::maintenance, job.slot.owner, [&node, &job, owner, &of]() -> result<std::string> {
     const auto line = line_to(node, of);
     if (!line) return line.error();
     const collection_store store(node.kv, nullptr, of, *line);

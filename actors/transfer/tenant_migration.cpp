@@ -99,7 +99,7 @@ tenant_migration::reply<tenant_migration::overview> tenant_migration::scan() {
   const auto who = co_await grants_.grant(implicit_tenant);
   if (!who) co_return who.error();
   auto read = [&kv = node_.kv, &who] { return stored_collections(kv, *who); };
-  auto collections = co_await run_on(node_.rt, pool_kind::long_work, std::move(read));
+  auto collections = co_await run_in(node_.rt, work_class::maintenance, tenant_id{}, std::move(read));
   if (!collections) co_return collections.error();
   auto job = co_await load();
   if (!job) co_return job.error();

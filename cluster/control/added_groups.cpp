@@ -1,6 +1,7 @@
 #include "cluster/control/added_groups.hpp"
 
 #include <charconv>
+#include <span>
 
 #include "storage/apply/home_group.hpp"
 #include "storage/apply/keyspace.hpp"
@@ -30,15 +31,17 @@ result<std::vector<operation>> add_group_records(const cluster_view& now, std::u
   for (const auto& m : now.control().members) {
     const auto node = now.node(m.id);
     const auto holds = [&](const group_view& group) { return has_node(now.wanted(group.id), m.id); };
-    if (m.votes && node.reachable && !node.draining && !node.removed)
+    if (m.has_joined() && node.reachable && !node.draining && !node.removed)
       load.emplace_back(std::ranges::count_if(now.groups, holds), m.id);
   }
+  const auto zones = zones_of(now);
   std::vector<operation> records;
   for (auto number = static_cast<std::uint32_t>(now.groups.size()); number < count; ++number) {
     if (load.empty()) return failure(ec::conflict, "No node can take a replica: all are draining or down");
-    std::ranges::sort(load);
     group_placement placed{.since_ms = now.unix_ms};
     for (std::size_t i = 0; i < std::min(load.size(), now.replication_factor); ++i) {
+      const auto rank = [&](const auto& one) { return std::pair(zone_mates(zones, placed.nodes, one.second), one); };
+      std::ranges::sort(std::span(load).subspan(i), {}, rank);
       ++load[i].first;
       placed.nodes.push_back(load[i].second);
     }

@@ -25,15 +25,23 @@ node_numbers cluster_view::wanted(group_id id) const {
 }
 
 bool cluster_view::settled(group_id id) const {
-  return numbers_of(group(id).members) == wanted(id) && std::ranges::all_of(group(id).members, &group_member::votes);
+  return numbers_of(group(id).members) == wanted(id) &&
+         std::ranges::all_of(group(id).members, &group_member::has_joined);
+}
+
+node_zones zones_of(const cluster_view& now) {
+  node_zones zones;
+  for (const auto& [id, node] : now.nodes)
+    if (!node.zone.empty()) zones.emplace(id, node.zone);
+  return zones;
 }
 
 std::vector<replica_move> plan_placement(const cluster_view& now, bool evenly, std::int64_t led_since_us) {
-  placement_rules rules{.factor = now.replication_factor, .evenly = evenly};
+  placement_rules rules{.factor = now.replication_factor, .evenly = evenly, .zones = zones_of(now)};
   for (const auto& m : now.control().members) {
     const auto node = now.node(m.id);
     const bool silent = now.steady_us - std::max(node.heard_us, led_since_us) > now.replace_after_us;
-    if (m.votes && !node.draining && node.reachable) rules.able.insert(m.id);
+    if (m.has_joined() && !node.draining && node.reachable) rules.able.insert(m.id);
     // A silent node is leaving, not gone: one replica less would only make its return harder.
     if (node.draining || (silent && m.id != now.self && led_since_us > 0)) rules.leaving.insert(m.id);
   }

@@ -4,12 +4,14 @@
 
 #include "cluster/control/group_member.hpp"
 #include "cluster/control/tenant_move.hpp"
+#include "storage/apply/annex.hpp"
 
 namespace waggle {
 
 struct node_view {
   bool removed = false, draining = false, reachable = false;
   std::int64_t heard_us = 0;  ///< steady time of its last reply
+  std::string zone = {};      ///< "": it shares none
 };
 
 /// See `group_status`.
@@ -36,7 +38,8 @@ struct cluster_view {
   std::optional<tenant_move> move;                      ///< the running one
   std::function<std::vector<tenant_move>()> all_moves;  ///< on demand, because there may be many
 
-  std::uint32_t groups_added = 0;  ///< the last of `groups`; no tenant id hashes to them
+  group_hash hashed = {};
+  bool supports_standbys = false;  ///< the upgrade to a version that has them is finalized
   bool tenants_pending = false;    ///< the rebalance has yet to move its tenants
   bool keeps_replicas = false;     ///< its next move needs the extra replicas of the last one
 
@@ -53,6 +56,8 @@ struct cluster_view {
 node_numbers numbers_of(const std::vector<group_member>& members);
 inline bool has_node(const node_numbers& nodes, std::uint64_t id) { return std::ranges::binary_search(nodes, id); }
 
+/// The zones of the nodes that have one.
+node_zones zones_of(const cluster_view& now);
 /// `led_since_us`: since when this node leads group 0, or 0. Silence from before that does not count.
 std::vector<replica_move> plan_placement(const cluster_view& now, bool evenly, std::int64_t led_since_us);
 /// The placement records that start these moves.

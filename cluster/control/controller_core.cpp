@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "cluster/control/control_voters.hpp"
+
 namespace waggle {
 namespace {
 using act = change_member::act;
@@ -21,7 +23,7 @@ control_effects update_members(const cluster_view& now, const group_view& group)
 control_effects promote_learners(const cluster_view& now, const group_view& group) {
   control_effects out;
   for (const auto& m : group.members)
-    if (!m.votes && now.nodes.contains(m.id) && !now.node(m.id).removed)
+    if (!m.has_joined() && now.nodes.contains(m.id) && !now.node(m.id).removed)
       out.emplace_back(change_replica{group.id, act::vote, m.id});
   return out;
 }
@@ -87,6 +89,7 @@ control_effects controller_core::advance(std::size_t lane, const std::string& er
     if (due()) out = balance_leadership(now);
   } else if (lane == members_lane) {
     if (due() && now.control().leads) out = promote_learners(now, now.control());
+    if (due() && now.control().leads) out = choose_control_voters(now, led_since_us_);
     if (due() && now.control().leads) out = remove_orphans(now);
   } else if (lane == placement_lane) {
     if (due()) out = place_replicas(now);
@@ -109,7 +112,7 @@ control_effects controller_core::balance_leadership(const cluster_view& now) {
     return {effect::yield_leadership{}};
   std::map<std::uint64_t, std::ptrdiff_t> led;  // by the eligible nodes
   for (const auto& m : now.control().members)
-    if (m.votes && !now.node(m.id).draining && now.node(m.id).reachable)
+    if (m.has_joined() && !now.node(m.id).draining && now.node(m.id).reachable)
       led[m.id] = std::ranges::count(now.groups, m.id, &group_view::leader);
   change_replica best{.what = act::lead};
   for (const auto& group : now.groups) {

@@ -138,7 +138,7 @@ void erase_log(group_id group, kv_batch& batch) {
 }
 
 /// But for what it knows of tenants that have moved.
-result<void> erase_state(const kv_store& own, group_id group, std::uint32_t groups, const tenant_choice& tenants, kv_batch& batch) {
+result<void> erase_state(const kv_store& own, group_id group, group_hash groups, const tenant_choice& tenants, kv_batch& batch) {
   const lost_vectors_as_references discarded;
   const auto moved = group_keys::residences(group);
   for (const auto family : {kv_family::points, kv_family::meta}) {
@@ -155,9 +155,9 @@ result<void> erase_state(const kv_store& own, group_id group, std::uint32_t grou
 /// Whose keys a copy replaces. The store may have any tenant for another group, which has gone on with it.
 struct copied_tenants {
   residences own, copied;
-  std::uint32_t groups;
+  group_hash groups;
 
-  static result<copied_tenants> read(const kv_store& own, const kv_store& copy, group_id group, std::uint32_t groups) {
+  static result<copied_tenants> read(const kv_store& own, const kv_store& copy, group_id group, group_hash groups) {
     auto mine = residences::read(own, nullptr, group), theirs = residences::read(copy, nullptr, group);
     if (!mine || !theirs) return (mine ? theirs : mine).error();
     return copied_tenants{std::move(*mine), std::move(*theirs), groups};
@@ -245,7 +245,7 @@ result<succession> what_follows(kv_store& own, kv_store& copy, group_id group, b
 }
 
 /// One of several groups, into the store that they share. False: the old state stays. An error: ask again.
-result<bool> take_over(kv_store& own, const fs::path& data_dir, group_id group, std::uint32_t groups, const std::function<bool()>& give_up) {
+result<bool> take_over(kv_store& own, const fs::path& data_dir, group_id group, group_hash groups, const std::function<bool()>& give_up) {
   const auto unusable = [group](const failure& why) {
     log_event(log_level::error, "cluster", "the copied state can't be used", {{"group", group.value}, {"why", why.log_text + why.message}});
     return false;
@@ -304,7 +304,7 @@ result<void> mark_copied(const fs::path& node_directory, group_id group, bool an
   return write_file(incoming_mark(node_directory, group), std::string(anew ? anew_text : "whole") + "\n");
 }
 
-result<void> adopt_copied_group(kv_store& own, const fs::path& data_dir, group_id group, std::uint32_t groups, const std::function<bool()>& give_up) {
+result<void> adopt_copied_group(kv_store& own, const fs::path& data_dir, group_id group, group_hash groups, const std::function<bool()>& give_up) {
   const auto directory = data_dir / "_node";
   if (fs::exists(incoming_mark(directory, group))) {
     const auto taken = take_over(own, data_dir, group, groups, give_up);
@@ -315,7 +315,7 @@ result<void> adopt_copied_group(kv_store& own, const fs::path& data_dir, group_i
   return {};
 }
 
-result<void> drop_group(kv_store& own, const fs::path& data_dir, group_id group, std::uint32_t groups, const tenant_choice& is_at_home) {
+result<void> drop_group(kv_store& own, const fs::path& data_dir, group_id group, group_hash groups, const tenant_choice& is_at_home) {
   if (const auto end = end_of_log(own, group); !end && end.error().code == ec::not_ready) return end.error();
   clear(data_dir / "_node", group);
   remove_files_of(data_dir, is_at_home);
@@ -334,7 +334,7 @@ result<void> adopt_copied_state(const fs::path& data_dir) {
   if (!card) return card.error();
   const auto groups = *card ? (*card)->groups : 1;
   // Where tenants have keys of their own, the copy's values have to come under them.
-  bool whole_store = groups == 1 && !is_anew(incoming_mark(directory, group_id{})) && !guard_of(data_dir);
+  bool whole_store = groups.count == 1 && !is_anew(incoming_mark(directory, group_id{})) && !guard_of(data_dir);
   if (whole_store) {
     const auto shared = shares_store(directory);
     if (!shared) return shared.error();

@@ -12,6 +12,9 @@ struct group_member {
   std::uint64_t id = 0;
   bool votes = false;
   std::uint64_t matched = 0;  ///< how far its log is the leader's
+  bool stands_by = false;     ///< it has voted, and still gets the log; only in group 0
+
+  bool has_joined() const { return votes || stands_by; }
 };
 
 /// Null: it has no replica.
@@ -26,7 +29,8 @@ struct change_member {
     add,   ///< gets nothing yet
     vote,  ///< gets the log, and votes when it has caught up
     remove,
-    lead,  ///< is asked to take over; answered at once
+    lead,      ///< is asked to take over; answered at once
+    stand_by,  ///< votes no longer
   };
   act what = act::add;
   std::uint64_t member = 0;

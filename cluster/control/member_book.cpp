@@ -22,6 +22,7 @@ std::string encode_member(const cluster_member& m) {
   w.begin_object().member("name", m.name).member("address", m.address).member("version", m.version).member("certificate", m.certificate)
       .member("joined_ms", m.joined_ms).member("removed", m.removed).member("draining", m.draining).member("speaks", m.speaks);
   if (m.doubt_us > 0) w.member("doubt_us", m.doubt_us);
+  if (!m.zone.empty()) w.member("zone", m.zone);
   w.end_object();
   return out;
 }
@@ -42,6 +43,7 @@ result<cluster_member> decode_member(std::string_view key, std::string_view valu
   m.removed = (*root)["removed"].as_bool();
   m.draining = (*root)["draining"].is_bool() && (*root)["draining"].as_bool();  // an early version did not say
   text("certificate", m.certificate);
+  text("zone", m.zone);
   if (std::uint64_t speaks = 0; (*root)["speaks"].get_uint64(speaks)) m.speaks = static_cast<std::uint32_t>(speaks);
   if (std::int64_t doubt_us = 0; (*root)["doubt_us"].get_int64(doubt_us)) m.doubt_us = doubt_us;
   return m;

@@ -10,7 +10,7 @@ namespace {
 std::string unavailable_node(const cluster_view& now) {
   for (const auto& m : now.control().members) {
     const auto name = "Node " + std::to_string(m.id);
-    if (!m.votes) return name + " is joining";
+    if (!m.has_joined()) return name + " is joining";
     if (!now.node(m.id).reachable) return name + " does not answer";
     if (now.node(m.id).draining) return name + " is draining";
   }
@@ -138,7 +138,7 @@ control_effects residence_repair::step(const std::string& error, const cluster_v
   } else if (!now.move && !std::exchange(planned_, true)) {
     for (const auto& move : now.all_moves()) {
       if (move.now != tenant_move::phase::over) continue;
-      for (const auto group : {move.from, move.to, home_group(move.tenant, now.groups.size() - now.groups_added)})
+      for (const auto group : {move.from, move.to, home_group(move.tenant, now.hashed)})
         if (group != move.home) steps_.push_back(residence_step(group, move, residence::stage::gone));
       steps_.push_back(residence_step(move.home, move, residence::stage::here));  // last, so it never has two homes
     }

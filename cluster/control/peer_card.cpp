@@ -44,7 +44,8 @@ std::string write_card(const peer_card& card) {
   std::string out;
   json_writer w(out);
   w.begin_object().member("member", card.member).member("key", card.identity.key).member("certificates", card.identity.certificates);
-  w.member("groups", card.groups);
+  w.member("groups", card.groups.count);
+  if (card.groups.skips_control) w.member("skips_group_0", true);
   w.key("peers").begin_array();
   for (const auto& p : card.peers)
     w.begin_object().member("member", p.member).member("address", p.address).member("certificate", p.certificate).end_object();
@@ -62,7 +63,8 @@ result<peer_card> read_card(std::string_view text) {
     return failure(ec::corrupt_data);
   if (std::uint64_t groups = 1; (*root)["groups"].get_uint64(groups)) {  // an early version had one, and did not say so
     if (groups == 0 || groups > groups_max) return failure(ec::corrupt_data);
-    card.groups = static_cast<std::uint32_t>(groups);
+    const auto skips = (*root)["skips_group_0"];
+    card.groups = {static_cast<std::uint32_t>(groups), skips.is_bool() && skips.as_bool()};
   }
   card.identity = {std::string(key.as_string()), std::string(certificates.as_string())};
   for (const auto element : peers.as_array()) {

@@ -9,6 +9,7 @@
 
 #include "base/error.hpp"
 #include "cluster/control/peer_identity.hpp"
+#include "storage/apply/annex.hpp"
 
 namespace waggle {
 
@@ -22,7 +23,7 @@ struct peer_card {
   std::uint64_t member = 1;           ///< this node's number in the group; never used again
   peer_identity identity;
   std::vector<peer_address> peers;    ///< as they were when it joined
-  std::uint32_t groups = 1;           ///< replication groups that the cluster was created with
+  group_hash groups;                  ///< replication groups that the cluster was created with
 };
 
 /// That of a node which founds a cluster.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <tuple>
 
 #include "base/log.hpp"
 #include "storage/log/operation.hpp"
@@ -104,6 +105,15 @@ void move_replica(node_numbers& nodes, const replica_move& move) {
   if (move.to != 0) nodes.insert(std::upper_bound(nodes.begin(), nodes.end(), move.to), move.to);
 }
 
+std::size_t zone_mates(const node_zones& zones, const node_numbers& nodes, std::uint64_t id) {
+  const auto own = zones.find(id);
+  if (own == zones.end()) return 0;
+  return static_cast<std::size_t>(std::ranges::count_if(nodes, [&](std::uint64_t other) {
+    const auto theirs = zones.find(other);
+    return other != id && theirs != zones.end() && theirs->second == own->second;
+  }));
+}
+
 namespace {
 /// Groups and how many replicas each node has, while moves are thought of.
 class plan {
@@ -116,6 +126,7 @@ class plan {
 
   std::vector<replica_move> make() {
     for (const auto& [group, nodes] : now_) mend(group);
+    for (const auto& [group, nodes] : now_) separate(group);
     if (rules_.evenly) {
       for (const auto& [group, nodes] : now_) trim(group);
       while (level()) {
@@ -125,12 +136,28 @@ class plan {
   }
 
  private:
-  /// Of those that may get one and have none of this group, the one with least; 0: there is none.
-  std::uint64_t least_loaded_without(const node_numbers& nodes) const {
+  /// How many replicas would share the zone of `id` if it had that of `instead`.
+  std::size_t crowding(node_numbers nodes, std::uint64_t instead, std::uint64_t id) const {
+    std::erase(nodes, instead);
+    return zone_mates(rules_.zones, nodes, id);
+  }
+  /// Of those that may get one and have none of this group: in the emptiest zone, the one with least. 0: there is none.
+  std::uint64_t least_loaded_without(const node_numbers& nodes, std::uint64_t instead = 0) const {
+    const auto rank = [&](std::uint64_t id) { return std::pair(crowding(nodes, instead, id), load_.at(id)); };
     std::uint64_t best = 0;
     for (const auto id : rules_.able)
-      if (!std::binary_search(nodes.begin(), nodes.end(), id) && (best == 0 || load_.at(id) < load_.at(best))) best = id;
+      if (!std::binary_search(nodes.begin(), nodes.end(), id) && (best == 0 || rank(id) < rank(best))) best = id;
     return best;
+  }
+  /// Out of a zone that has several replicas of the group, into one that has fewer. Extra replicas are trimmed instead.
+  void separate(group_id group) {
+    auto nodes = now_[group];
+    if (nodes.size() > rules_.factor) return;
+    std::ranges::stable_sort(nodes, std::greater(), [this](auto id) { return load_.at(id); });
+    for (const auto id : nodes) {
+      const auto to = least_loaded_without(now_[group], id);
+      if (to != 0 && crowding(now_[group], id, to) < crowding(now_[group], id, id)) move(group, id, to);
+    }
   }
   void move(group_id group, std::uint64_t from, std::uint64_t to) {
     moves_.push_back({group, from, to});
@@ -143,7 +170,7 @@ class plan {
     for (const auto id : nodes) {
       const bool gone = rules_.gone.contains(id);
       if (!gone && !rules_.leaving.contains(id)) continue;
-      const auto to = least_loaded_without(now_[group]);
+      const auto to = least_loaded_without(now_[group], id);
       if (to != 0 || gone) move(group, id, to);
     }
     while (now_[group].size() < rules_.factor) {
@@ -154,9 +181,9 @@ class plan {
   }
   /// Who does not answer goes first: the others must be able to decide.
   void trim(group_id group) {
-    const auto rather = [this](auto a, auto b) {
-      const bool a_able = rules_.able.contains(a), b_able = rules_.able.contains(b);
-      return a_able == b_able ? load_.at(a) < load_.at(b) : a_able;
+    const auto rather = [this, group](auto a, auto b) {
+      const auto rank = [&](auto id) { return std::tuple(!rules_.able.contains(id), crowding(now_[group], id, id), load_.at(id)); };
+      return rank(a) < rank(b);
     };
     while (now_[group].size() > rules_.factor) {
       const auto nodes = now_[group];
@@ -166,12 +193,14 @@ class plan {
   /// One replica from a node that has two more than another to that one.
   bool level() {
     for (const auto& [group, nodes] : now_) {
-      const auto to = least_loaded_without(nodes);
-      if (to == 0) continue;
-      const auto most = std::max_element(nodes.begin(), nodes.end(), [this](auto a, auto b) { return load_.at(a) < load_.at(b); });
-      if (most == nodes.end() || load_.at(*most) < load_.at(to) + 2) continue;
-      move(group, *most, to);
-      return true;
+      auto by_load = nodes;
+      std::ranges::stable_sort(by_load, std::greater(), [this](auto id) { return load_.at(id); });
+      for (const auto from : by_load) {
+        const auto to = least_loaded_without(nodes, from);
+        if (to == 0 || load_.at(from) < load_.at(to) + 2 || crowding(nodes, from, to) > crowding(nodes, from, from)) continue;
+        move(group, from, to);
+        return true;
+      }
     }
     return false;
   }

@@ -69,12 +69,17 @@ struct replica_move {
   std::uint64_t to = 0;
   bool operator==(const replica_move&) const = default;
 };
+using node_zones = std::map<std::uint64_t, std::string>;
+/// How many of `nodes`, other than `id`, are in its zone.
+std::size_t zone_mates(const node_zones& zones, const node_numbers& nodes, std::uint64_t id);
+
 struct placement_rules {
   std::size_t factor = 3;               ///< replicas of each group, if there are so many nodes
   std::set<std::uint64_t> able;         ///< may get replicas
   std::set<std::uint64_t> leaving;      ///< shall have none, if another can have it: drained, or silent for long
   std::set<std::uint64_t> gone;         ///< were removed
   bool evenly = false;                  ///< also moves what could stay, until no node has two more than another
+  node_zones zones = {};                ///< a group's replicas share as few as they can
 };
 /// In an order in which they can be made. None: all is well.
 std::vector<replica_move> plan_replicas(std::map<group_id, node_numbers> now, const placement_rules& rules);

@@ -40,7 +40,7 @@ result<opened> open_survivor(const std::filesystem::path& data_dir) {
   opened out{std::move(*kv), {*member, {}, {}}};
   const auto added = read_added_groups(*out.kv);
   if (!added) return added.error();
-  for (std::uint32_t group = 0; group < (card && *card ? (*card)->groups : 1) + added->size(); ++group) {
+  for (std::uint32_t group = 0; group < (card && *card ? (*card)->groups.count : 1) + added->size(); ++group) {
     const auto end = end_of_log(*out.kv, group_id(group));
     if (!end) return end.error();
     if (end->index == 0 && group == 0) return failure(ec::conflict, "The node has no data yet");

@@ -28,9 +28,11 @@ std::size_t replicas_on(const node_state& node, std::uint64_t id) {
 void write_node(json_writer& w, const cluster_context& c, const node_line& n) {
   const auto [host, port] = parts_of(n.who.address);
   w.begin_object().member("id", std::to_string(n.who.id)).member("name", n.who.name).member("address", host);
-  const bool joined = n.votes && !(c.places && c.places->is_joining(n.who.id));
+  const bool joined = n.has_joined && !(c.places && c.places->is_joining(n.who.id));
   w.member("grpc_port", port).member("status", !n.alive ? "down" : n.who.draining ? "draining" : joined ? "active" : "joining");
   w.member("role", n.leads ? "leader" : "follower").member("shard_count", replicas_on(c.node, n.who.id)).member("lag_operations", n.lag);
+  if (c.members) w.member("voter", n.votes);
+  if (!n.who.zone.empty()) w.member("zone", n.who.zone);
   w.key("metadata").begin_object().member("version", n.who.version).key("capabilities").begin_array().end_array().end_object();
   if (c.audit_ends) c.audit_ends->describe(n.who.id, w);
   w.end_object();
@@ -252,7 +254,10 @@ answer cluster_failover(cluster_context& c) {
   if (to == list.end()) co_return failure(ec::node_not_found);
   const auto committed = status.committed.load();
   if (const auto free = co_await c.places->forget_leader_of_control(); !free) co_return free.error();
-  if (!to->leads) {
+  if (to->has_joined && !to->votes) {  // the controller makes it a voter, and then the leader
+    if (const auto asked = co_await c.places->move(group_id{}, *id, 0); !asked) co_return asked.error();
+    if (const auto leads = co_await wait_for_leader(status, *id); !leads) co_return leads.error();
+  } else if (!to->leads) {
     auto warming = members.warm().await_warm(group_id{}, *id, failover_warming_limit(c));
     co_await std::move(warming);
     auto finishing = members.handovers().begin_within(group_id{}, failover_warming_limit(c));

@@ -68,7 +68,7 @@ void write_stats(json_writer& w, replication_context& c) {
 
 std::string_view replica_status(const node_line& n) {
   if (!n.alive) return "Disconnected";
-  if (!n.votes) return "Syncing";
+  if (!n.has_joined) return "Syncing";
   return n.lag > lagging_operations ? "Lagging" : "Connected";
 }
 

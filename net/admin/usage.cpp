@@ -46,7 +46,7 @@ answer usage_statistics(usage_context& c) {
   w.member("search_count", total.search_count).member("vectors_inserted", total.vectors_inserted);
   w.member("vectors_deleted", total.vectors_deleted).member("storage_added", total.storage_added);
   w.member("storage_freed", total.storage_freed).member("collections_created", total.collections_created);
-  w.member("collections_deleted", total.collections_deleted).member("cpu_us", total.cpu_us);
+  w.member("collections_deleted", total.collections_deleted).member("cpu_us", total.cpu_us).member("total_cpu_us", total.total_cpu_us);
   for (const auto& [name, value] : model_counters) w.member(name, total.models.*value);
   w.member("bytes_in", total.bytes_in).member("bytes_out", total.bytes_out).key("collections").begin_array();
   for (const auto& one : *all) {

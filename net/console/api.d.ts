@@ -169,6 +169,8 @@ declare namespace Api {
     state: string;
     leader: string;
   }
+  type Cost = { tenant_id: string; total_cpu_us: number; memory_bytes: number; disk_bytes: number };
+  type Costs = { tenants: Cost[]; nodes_missing: string[]; next_cursor?: string };
   type Tenants = { tenants: Tenant[]; total: number; next_cursor?: string };
 
   interface AuditEntry {

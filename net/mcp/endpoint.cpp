@@ -131,7 +131,7 @@ void note(endpoint_context& c, const message& told) {
 }
 
 /// The endpoint stays on the connection's thread, so each message is scheduled by itself. A name that the client
-/// invents must not count: it could choose a fresh history, or another tenant's.
+/// invents must not count: it could be that of a light function.
 handler_ticket ticket_for(const turn& t) {
   const auto tool_name = t.asked.params["name"];
   const tool* known = t.asked.method == "tools/call" && tool_name.is_string() ? find_tool(tool_set_of(t.c), tool_name.as_string()) : nullptr;

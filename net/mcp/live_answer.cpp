@@ -81,7 +81,7 @@ void live_answer::send(std::string_view message) {
 
 void live_answer::reached(std::size_t part, std::size_t parts) {
   if (progress_token_.empty() || parts < 2) return;
-  if (!strand_tenant()) return report(part, parts);
+  if (!running_strand()) return report(part, parts);
   boost::asio::post(timer_.get_executor(), [self = self_, part, parts] {
     if (*self) (*self)->report(part, parts);
   });

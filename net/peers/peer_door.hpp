@@ -42,6 +42,8 @@ class peer_door final : public http_handler {
   void answer_about_shards(questions answer) { shards_ = std::move(answer); }
   /// The same about the damage that this node knows of.
   void answer_about_damage(questions answer) { damage_ = std::move(answer); }
+  /// The same about what tenants take of this node.
+  void answer_about_costs(questions answer) { costs_ = std::move(answer); }
   /// The same about segment files.
   void answer_about_segments(questions answer) { segments_ = std::move(answer); }
   boost::asio::awaitable<http_response> handle(http_request& request) override;
@@ -63,7 +65,7 @@ class peer_door final : public http_handler {
   counter_cell& received_bytes_;
   chunk_assembler chunks_;
   who_is_awake awake_;
-  questions backups_, cluster_backups_, moves_, shards_, damage_, segments_;
+  questions backups_, cluster_backups_, moves_, shards_, damage_, costs_, segments_;
   cluster_roll* roll_ = nullptr;
   cluster_audit* audit_ = nullptr;
   state_comparison* states_ = nullptr;

@@ -26,7 +26,7 @@ std::vector<shard_replica> replicas_of(const rest::node_state& node, const colle
   const auto lines = rest::lines_of(node);
   for (const auto& member : group->status->members()) {
     const bool alive = std::ranges::any_of(lines, [&](const auto& to) { return to.who.id == member.id && to.alive; });
-    const std::string_view when_alive = member.votes ? "Active" : "Partial";
+    const std::string_view when_alive = member.has_joined() ? "Active" : "Partial";
     replicas.push_back({member.id, alive ? when_alive : "Dead"});
   }
   return replicas;

@@ -16,14 +16,14 @@ boost::asio::awaitable<result<void>> as_coroutine(const std::function<result<voi
 
 }  // namespace
 
-/// Like a handler, a small step leaves the session if its tenant has lately kept the worker busy with such steps.
-boost::asio::awaitable<result<void>> encoded_request::run_step(std::string_view name, std::size_t bytes, long_kind kind,
+boost::asio::awaitable<result<void>> encoded_request::run_step(direction what, std::size_t bytes,
                                                                std::function<result<void>()> step) {
   if (bytes > small_message_bytes) {
-    auto running = run_long_job(rt_, tenant_, std::move(step), kind);
+    auto running = what == direction::decode ? run_decoding(rt_, tenant_, std::move(step))
+                                             : run_in(rt_, work_class::bulk, tenant_, std::move(step));
     co_return co_await std::move(running);
   }
-  const handler_ticket ticket(rt_, tenant_, name, 0);
+  const handler_ticket ticket(rt_, tenant_, "transcode", bytes);
   if (!ticket.is_queued()) co_return step();
   auto scheduled = ticket.run(as_coroutine(step));
   co_return co_await std::move(scheduled);
@@ -44,7 +44,7 @@ boost::asio::awaitable<result<void>> encoded_request::decode(sender from, tenant
   tenant_ = tenant;
   if (request_.unread != nullptr)
     if (const auto came = co_await request_.unread->read(from); !came) co_return came;
-  auto checking = run_step("decode", request_.body.size(), long_kind::intake, [this] { return check(); });
+  auto checking = run_step(direction::decode, request_.body.size(), [this] { return check(); });
   if (const auto checked = co_await std::move(checking); !checked) co_return checked;
   auto named = table.match(request_.method, request_.segments);
   // The caller was admitted to this route, and no name may lead to another.
@@ -59,7 +59,7 @@ boost::asio::awaitable<result<void>> encoded_request::decode(sender from, tenant
 
 boost::asio::awaitable<result<void>> encoded_request::read(sender /*from*/) {
   request_.unread = nullptr;
-  return run_step("decode", request_.body.size(), long_kind::intake, [this] {
+  return run_step(direction::decode, request_.body.size(), [this] {
     codec_.translate(request_);
     translated_ = true;
     return result<void>();
@@ -68,7 +68,7 @@ boost::asio::awaitable<result<void>> encoded_request::read(sender /*from*/) {
 
 boost::asio::awaitable<result<void>> encoded_request::encode(http_response& response, tenant_id tenant) {
   tenant_ = tenant;
-  return run_step("encode", response.body.size(), long_kind::handler,
+  return run_step(direction::encode, response.body.size(),
                   [this, &response] { return codec_.encode(request_, response); });
 }
 

@@ -33,8 +33,8 @@ class encoded_request final : private http_body_source {
 
  private:
   boost::asio::awaitable<result<void>> read(sender from) override;
-  boost::asio::awaitable<result<void>> run_step(std::string_view name, std::size_t bytes, long_kind kind,
-                                                std::function<result<void>()> step);
+  enum class direction : std::uint8_t { decode, encode };
+  boost::asio::awaitable<result<void>> run_step(direction what, std::size_t bytes, std::function<result<void>()> step);
   result<void> check();
 
   http_request& request_;

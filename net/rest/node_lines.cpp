@@ -23,6 +23,7 @@ std::vector<node_line> lines_of(const node_state& node) {
     if (const auto known = members.book().find(m.id)) line.who = known->member;
     line.who.id = m.id;
     line.votes = m.votes;
+    line.has_joined = m.has_joined();
     line.leads = m.id == status.leader;
     if (m.id != members.lines().self()) {
       const auto heard = members.lines().heard_us(m.id);

@@ -11,7 +11,7 @@ namespace waggle::rest {
 
 struct node_line {
   cluster_member who;
-  bool votes = true;
+  bool votes = true, has_joined = true;
   bool leads = true;
   bool alive = true;
   std::uint64_t lag = 0;  ///< committed entries that it is not known to have

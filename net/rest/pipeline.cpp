@@ -180,7 +180,7 @@ void pipeline::discard(std::string body) {
   constexpr std::size_t unmapped_bytes = std::size_t{16} << 20;  // mimalloc returns smaller blocks to their own thread
   // The budget no longer counts it, so it goes at once under pressure, or while another waits for the pool.
   if (body.size() <= unmapped_bytes || memory_is_scarce || discarding_.use_count() > 1) return;
-  static_cast<void>(db_.rt().submit_blocking([waiting = discarding_, unused = std::move(body)] {}));
+  static_cast<void>(db_.rt().submit(work_class::read, {}, [waiting = discarding_, unused = std::move(body)] {}));
 }
 
 void pipeline::answered_by_server(const http_request& request, int status, ec why) {

@@ -28,7 +28,7 @@ boost::asio::awaitable<void> compress_response(runtime& rt, tenant_id tenant, bo
     response.headers.push_back({"Content-Encoding", std::string(to_string(coding))});
     response.body.swap(packed);
   };
-  auto running = run_long_job(rt, tenant, compress, long_kind::handler);
+  auto running = run_in(rt, work_class::bulk, tenant, compress);
   static_cast<void>(co_await std::move(running));
 }
 

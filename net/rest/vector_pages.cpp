@@ -143,13 +143,17 @@ answer list_vectors(handler_context& c) {
   std::string out;
   auto size = size_of_page(*page, request.with_vectors);
   size.least = 0;  // the loop decides between a shorter page and a refusal
+  const auto written_max = (request.with_vectors ? 2 : 1) * response_bytes_max;  // `write_vector` shows each value under two names
+  // Growing would copy the text. Pages that stay unwritten take no memory.
+  if (size.likely > answer_bytes_max) out.reserve(std::min(size.likely, written_max) * 5 / 4);
   if (const auto room = size.reserve(c.scope, out); !room) co_return room.error();
   json_writer w(out);
   w.begin_object().key("vectors").begin_array();
   std::size_t shown = 0;
-  const auto written_max = (request.with_vectors ? 2 : 1) * response_bytes_max;  // `write_vector` shows each value under two names
+  std::string last_id;
   for (; shown < page->points.size() && out.size() < written_max; ++shown) {
-    const auto& p = page->points[shown];
+    const auto p = std::move(page->points[shown]);  // freed as the text grows
+    last_id = p.data.id.str();
     if (request.with_vectors)
       write_vector(w, p, record.config);
     else
@@ -157,7 +161,7 @@ answer list_vectors(handler_context& c) {
   }
   if (shown < page->points.size()) {
     if (!request.may_end_early) co_return page_too_large();
-    page->next_cursor = page->points[shown - 1].data.id.str();
+    page->next_cursor = last_id;
   }
   w.end_array().member("total", page->total).member("limit", limit).member("offset", request.offset);
   if (!page->next_cursor.empty()) w.member("next_cursor", cursor_of(record, page->next_cursor));

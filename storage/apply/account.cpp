@@ -196,7 +196,7 @@ result<std::optional<recounted>> find_drift(const kv_store& kv, const tenant_id&
   const auto after = load_account(store, owner);
   if (!after) return after.error();
   const auto written = [](usage_counters used) {
-    used.search_count = used.api_requests = used.cpu_us = used.bytes_in = used.bytes_out = 0;
+    used.search_count = used.api_requests = used.cpu_us = used.total_cpu_us = used.bytes_in = used.bytes_out = 0;
     used.models = {};
     return used;
   };

@@ -12,7 +12,14 @@ inline bool is_annex(const tenant_id& id) { return id.bytes[6] == annex_version 
 /// In byte 7: no id hashes to an added group, so byte 9 names it.
 inline constexpr std::uint8_t annex_in_added_group = 0xff;
 
+/// How tenant ids hash to the groups that a cluster was created with. It never changes for a cluster.
+struct group_hash {
+  group_hash(std::uint32_t groups = 1, bool skips = false) : count(groups), skips_control(skips && groups > 1) {}
+  std::uint32_t count;
+  bool skips_control;  ///< group 0 gets no tenants
+};
+
 /// At home in `group`, in a cluster that was created with `groups`. It reaches the disk, so the function never changes.
-tenant_id annex_of(const tenant_id& owner, group_id group, std::uint32_t groups);
+tenant_id annex_of(const tenant_id& owner, group_id group, group_hash groups);
 
 }  // namespace waggle

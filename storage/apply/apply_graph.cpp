@@ -17,12 +17,13 @@ result<void> state_machine::runner::operator()(const commit_graph_op& op) {
 bool state_machine::runner::may_change_graph(const operation& op) const {
   if (holds_one_of<upsert_points_op, delete_points_op, change_vectors_op>(op)) return commits_graph_;
   return holds_one_of<commit_graph_op, take_place_op, delete_collection_op, delete_unchanged_op, set_notes_op,
-                      trim_changes_op>(op);
+                      trim_changes_op, filter_write_op, snapshot_task_op>(op);
 }
 
 result<void> state_machine::runner::count_graph() {
   out_.inserted = out_.updated = out_.deleted = 0;
   if (!commits_graph_ && !took_place_) return {};
+  if (committed_graph_) return account_graph(*committed_graph_);
 
   const auto counters = tx_.counters(*collection_, shard_id{});
   if (!counters) return counters.error();
@@ -37,7 +38,10 @@ result<void> state_machine::runner::count_graph() {
       counters->expiring != 0 || config.shard_count != 1 || config.dimension != 0)
     return refuse(ec::invalid_backup, "The points are not those of a graph");
 
-  const graph_size size{header->nodes, header->relationships, counters->bytes};
+  return account_graph({header->nodes, header->relationships, counters->bytes});
+}
+
+result<void> state_machine::runner::account_graph(const graph_size& size) {
   const auto more_bytes = size.bytes - std::min(size.bytes, graph_before_.bytes);
   const auto fits = [&](quota_type type, std::optional<std::uint64_t> limit, std::uint64_t graph_size::* member) {
     const auto before = graph_before_.*member;

@@ -34,6 +34,7 @@ result<write_outcome> state_machine::runner::run() {
   if (out_.code == ec::ok) settle(out_.collection || tenant_->now.total.collections_deleted != dropped);
   if (out_.code == ec::ok)
     if (auto kept = keep_changes(); !kept) return kept.error();
+  if (committed_graph_) out_.collection.reset();  // the task is no part of the answer
   if (out_.code != ec::ok) {
     tx_.roll_back_entry();
     machine_.collections_.erase(keys_.collection_record(entry_.collection));
@@ -70,8 +71,8 @@ result<void> state_machine::runner::run_parts() {
       if (!collection_ && !of_no_collection(op)) return refuse(ec::collection_not_found);
       if (about_graph() && !may_change_graph(op)) return refuse(ec::collection_not_found);
       if (collection_ && collection_->spread && is_about_points(op)) return refuse(ec::not_ready, has_moved);
-      if (collection_ && collection_->locked() && is_about_points(op) && !holds_one_of<filter_write_op>(op))
-        return refuse(ec::not_ready, std::string(snapshot_task_running));
+      if (collection_ && collection_->locked() && is_about_points(op) && !holds_one_of<filter_write_op>(op) && tx_.recorder == nullptr)
+        return refuse_as_busy();
       if (auto done = std::visit(*this, op); !done) return done.error().code == ec::payload_too_large ? refuse(done.error().code, done.error().message) : done;
       if (out_.code != ec::ok) return {};
       if (out_.collection && (!collection_ || out_.collection->id == collection_->id))
@@ -86,6 +87,10 @@ result<void> state_machine::runner::refuse(ec code, std::string message) {
   out_.code = code;
   out_.message = message.empty() ? std::string(info(code).text) : std::move(message);
   return {};
+}
+
+result<void> state_machine::runner::refuse_as_busy(const collection_record* busy) {
+  return refuse(ec::not_ready, std::string((busy ? *busy : *collection_).has_staged_write() ? staged_write_running : snapshot_task_running));
 }
 
 result<void> state_machine::runner::keep(const result<item_outcome>& item, const std::string& id) {
@@ -172,14 +177,24 @@ result<void> state_machine::runner::operator()(const copy_points_op& op) {
   if (!source) return source.error();
   if (!*source || (*source)->config.is_graph() || op.source_shard.value >= (*source)->config.shard_count) return refuse(ec::collection_not_found);
   if ((*source)->spread) return refuse(ec::not_ready, has_moved);
-  if ((*source)->locked()) return refuse(ec::not_ready, std::string(snapshot_task_running));
+  if ((*source)->locked()) return refuse_as_busy(source->get());
   auto from = tx_.shard(*source, op.source_shard);
   if (!from) return from.error();
+  if (tx_.recorder != nullptr && (*from)->counters().expiring != 0) return failure::internal("a copy may delete expired points of its source");
   auto to = shard();
   if (!to) return to.error();
   for (const auto& id : op.ids)
     if (auto kept = keep(copy_one(**from, **to, id, op.remove), id); !kept) return kept;
   return {};
+}
+
+result<void> state_machine::runner::operator()(const drop_replaced_op& op) {
+  if (op.kept.size() > out_.items.size()) return refuse(ec::bad_request);
+  const auto copied = std::span(out_.items).last(op.kept.size());
+  if (std::ranges::any_of(copied, [](const item_outcome& item) { return item.code != ec::ok; })) return {};
+  auto writer = shard();
+  if (!writer) return writer.error();
+  return (*writer)->erase_text(op.parent, {op.kept.begin(), op.kept.end()}, out_);
 }
 
 result<void> state_machine::runner::operator()(const create_snapshot_op& op) {

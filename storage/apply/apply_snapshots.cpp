@@ -1,5 +1,6 @@
 // Snapshots and restores in bounded steps, and the deletion of snapshots (ADR 0069). The entry that begins a task
 // decides the quota and does all the accounting, so no step can be refused.
+#include <algorithm>
 #include <map>
 
 #include "storage/apply/runner.hpp"
@@ -9,7 +10,13 @@
 namespace waggle {
 namespace {
 // All replicas must cut the same steps: these numbers never change.
-constexpr std::size_t snapshot_step_points = 2048, snapshot_step_bytes = 1u << 20;
+constexpr holding step_max{2048, 1u << 20};
+
+holding limits_of(const snapshot_task_op& step) {
+  if (step.sizes.empty()) return step_max;
+  return {std::clamp<std::uint64_t>(step.sizes.front().points, 1, step_max.points),
+          std::clamp<std::uint64_t>(step.sizes.front().bytes, 1, step_max.bytes)};
+}
 
 struct step_page {
   std::map<std::string, std::string> by_id;  ///< encoded points
@@ -18,13 +25,13 @@ struct step_page {
 
 /// The first points under `prefix` with ids in [from, until).
 result<step_page> read_step_page(const write_overlay& store, const std::string& prefix, const std::string& from,
-                                 const std::string& until) {
+                                 const std::string& until, holding most) {
   step_page page{{}, until};
   std::size_t bytes = 0;
   const auto add = [&](std::string_view key, std::string_view value) {
     const auto added = page.by_id.emplace_hint(page.by_id.end(), key.substr(prefix.size()), value);
     bytes += key.size() + whole_size(value);
-    if (page.by_id.size() < snapshot_step_points && bytes < snapshot_step_bytes) return true;
+    if (page.by_id.size() < most.points && bytes < most.bytes) return true;
     page.until = added->first + '\0';
     return false;
   };
@@ -35,9 +42,9 @@ result<step_page> read_step_page(const write_overlay& store, const std::string& 
 }  // namespace
 
 result<void> state_machine::runner::operator()(const snapshot_task_op& op) {
-  if (op.what >= snapshot_task_op::action::step) return step_snapshot_task(op.step);
+  if (op.what >= snapshot_task_op::action::step) return step_snapshot_task(op);
   // The proposer of a collection that has been distributed meanwhile looks again, too.
-  if (collection_->task || collection_->spread) return refuse(ec::not_ready, std::string(snapshot_task_running));
+  if (collection_->task || collection_->spread) return refuse_as_busy();
   const bool restores = op.what == snapshot_task_op::action::restore;
   const auto shards = collection_->config.shard_count;
   if (collection_->aside() || (restores && op.sizes.size() != shards)) return refuse(ec::conflict);
@@ -82,21 +89,22 @@ void state_machine::runner::put_task(snapshot_task task) {
   put_collection(std::move(record));
 }
 
-result<void> state_machine::runner::step_snapshot_task(std::uint64_t step) {
+result<void> state_machine::runner::step_snapshot_task(const snapshot_task_op& op) {
   auto found = find_snapshot_progress(tx_.overlay, keys_, collection_->id);
   if (!found) return found.error();
   out_.items.emplace_back();
   if (!*found || !collection_->task) return end_snapshot_task();
   auto& progress = **found;
-  if (progress.kind == task_kind::staging) return expire_staging(progress.staged);
+  if (is_uncommitted(progress.kind)) return expire_staging(progress);
   out_.items.back().seq = seq_no(progress.step);
-  if (step != progress.step) return {};
+  if (op.step != progress.step) return {};
+  const auto most = limits_of(op);
   bool finished = false;
   if (progress.kind > task_kind::staging) {
-    if (auto done = staged_step(progress.staged); !done) return done;
+    if (auto done = staged_step(progress.staged, most); !done) return done;
     finished = progress.staged.chunks_done == progress.staged.chunks;
   } else {
-    auto until = progress.kind == task_kind::restore ? restore_step(progress) : copy_step(progress);
+    auto until = progress.kind == task_kind::restore ? restore_step(progress, most) : copy_step(progress, most);
     if (!until) return until.error();
     progress.from = std::move(*until);
     if (progress.from.empty()) ++progress.shard.value;
@@ -108,17 +116,25 @@ result<void> state_machine::runner::step_snapshot_task(std::uint64_t step) {
   return {};
 }
 
+result<void> state_machine::runner::touch_shards() {
+  for (std::uint32_t s = 0; s < collection_->config.shard_count; ++s)
+    if (const auto writer = tx_.shard(collection_, shard_id(s)); !writer) return writer.error();
+  return {};
+}
+
 /// The shards get a delta even if another caller's step has ended the task, so this caller also waits for their reload.
 result<void> state_machine::runner::end_snapshot_task() {
   for (std::uint32_t s = 0; s < collection_->config.shard_count && !collection_->spread; ++s) {
     const auto writer = tx_.shard(collection_, shard_id(s));
     if (!writer) return writer.error();
-    if (collection_->restoring() && (*writer)->counters().last_seq != collection_->task->last_seqs[s])
+    (*writer)->finish_task();
+    if (collection_->restoring() && !collection_->writing() &&
+        (*writer)->counters().last_seq != collection_->task->last_seqs[s])
       (*writer)->request_reload();
   }
   if (!collection_->task) return {};
   const auto key = snapshot_progress_key(keys_, collection_->id);
-  if (collection_->task->kind == task_kind::staging)
+  if (is_uncommitted(collection_->task->kind))
     tx_.overlay.erase_range(kv_family::points, key, tenant_keyspace::after_prefix(key));
   else
     tx_.overlay.erase(kv_family::points, key);
@@ -129,9 +145,9 @@ result<void> state_machine::runner::end_snapshot_task() {
 }
 
 /// A point that has changed since the task began was copied by the write that changed it.
-result<std::string> state_machine::runner::copy_step(const snapshot_progress& at) {
+result<std::string> state_machine::runner::copy_step(const snapshot_progress& at, holding most) {
   const auto& task = *collection_->task;
-  auto page = read_step_page(tx_.overlay, keys_.point(collection_->id, at.shard, ""), at.from, "");
+  auto page = read_step_page(tx_.overlay, keys_.point(collection_->id, at.shard, ""), at.from, "", most);
   if (!page) return page.error();
   for (auto& [id, bytes] : page->by_id) {
     const auto record = decode_stored_point(id, bytes);
@@ -144,13 +160,13 @@ result<std::string> state_machine::runner::copy_step(const snapshot_progress& at
   return std::move(page->until);
 }
 
-result<std::string> state_machine::runner::restore_step(const snapshot_progress& at) {
+result<std::string> state_machine::runner::restore_step(const snapshot_progress& at, holding most) {
   const auto& task = *collection_->task;
-  const auto saved =
-      read_step_page(tx_.overlay, keys_.snapshot_point(collection_->id, at.shard, task.snapshot, ""), at.from, "");
+  const auto saved = read_step_page(tx_.overlay, keys_.snapshot_point(collection_->id, at.shard, task.snapshot, ""),
+                                    at.from, "", most);
   if (!saved) return saved.error();
   // Without this upper bound, each step would pass over the deletion markers of an emptied shard again.
-  auto present = read_step_page(tx_.overlay, keys_.point(collection_->id, at.shard, ""), at.from, saved->until);
+  auto present = read_step_page(tx_.overlay, keys_.point(collection_->id, at.shard, ""), at.from, saved->until, most);
   if (!present) return present.error();
   const auto writer = tx_.shard(collection_, at.shard);
   if (!writer) return writer.error();

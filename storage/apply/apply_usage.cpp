@@ -79,6 +79,9 @@ result<void> state_machine::runner::operator()(const count_reads_op& op) {
     auto tenant = tx_.tenant(line.tenant);
     if (!tenant) return tenant.error();
     auto& record = **tenant;
+    record.now.total.total_cpu_us += line.total_cpu_us;
+    // Background work is reported with the tenant's next request, so that an idle tenant has no reports.
+    if (line.total_cpu_us != 0 && line.requests + line.searches + line.cpu_us + line.bytes_in + line.bytes_out == 0 && !line.models.any()) continue;
     record.now.total.search_count += line.searches;
     record.now.total.api_requests += line.requests;
     record.now.total.cpu_us += line.cpu_us;

@@ -20,9 +20,10 @@ struct spread_place {
   bool operator==(const spread_place&) const = default;
 };
 
-/// A write by filter is `staging` until its commit. All other kinds are committed.
-enum class task_kind : std::uint8_t { snapshot, restore, staging, deleting, patching };
-inline bool rewrites_points(task_kind kind) { return kind != task_kind::snapshot && kind != task_kind::staging; }
+/// A write by filter is `staging` until its commit. A write of listed points is `preparing`, and then `writing`.
+enum class task_kind : std::uint8_t { snapshot, restore, staging, deleting, patching, preparing, writing };
+inline bool is_uncommitted(task_kind kind) { return kind == task_kind::staging || kind == task_kind::preparing; }
+inline bool rewrites_points(task_kind kind) { return kind != task_kind::snapshot && !is_uncommitted(kind); }
 
 /// A snapshot, restore or write by filter that goes on in steps (ADR 0069).
 struct snapshot_task {
@@ -38,6 +39,9 @@ struct snapshot_task {
 struct collection_record {
   /// Its stored points are partly rewritten, by a restore or a write by filter.
   bool restoring() const { return task && rewrites_points(task->kind); }
+  /// The same, by a task whose steps send their rows to the loaded shards (ADR 0119).
+  bool writing() const { return task && task->kind == task_kind::writing; }
+  bool has_staged_write() const { return task && task->kind >= task_kind::preparing; }
   /// Only its task may change points.
   bool locked() const { return task && task->kind != task_kind::snapshot; }
   /// A graph gets notes with its first vector index. Until then its shard is never loaded, and keeps no tombstones.

@@ -6,6 +6,7 @@
 #include "base/codec.hpp"
 #include "storage/apply/keyspace.hpp"
 #include "storage/apply/snapshot_task.hpp"
+#include "storage/kv/held_snapshots.hpp"
 #include "storage/kv/lost_vector_marks.hpp"
 
 namespace waggle {
@@ -21,6 +22,30 @@ std::string_view within_shard(std::string_view key) { return key.substr(own_pref
 shard_id shard_in(std::string_view key) {
   return shard_id(static_cast<std::uint32_t>(tenant_keyspace::read_be64(key.substr(own_prefix_bytes - 8, 8))));
 }
+
+/// Scans the points of one collection as they were before a staged write, or are after it.
+result<void> scan_whole(const kv_store& kv, const std::string& begin, const std::string& end, kv_store::visitor visit) {
+  const auto& holds = *kv.held();
+  auto version = holds.version();
+  for (;; version = holds.version()) {
+    if (const auto held = holds.find(begin)) return kv.scan(kv_family::points, begin, end, visit, held.get());
+    // A scan reads one moment, which has passed when its first key arrives.
+    bool whole = false;
+    const auto checked = [&](std::string_view key, std::string_view value) {
+      whole = whole || holds.version() == version;
+      return whole && visit(key, value);
+    };
+    if (auto scanned = kv.scan(kv_family::points, begin, end, checked); !scanned) return scanned;
+    if (whole || holds.version() == version) break;
+  }
+  // A restore may have begun since the collection was opened.
+  const auto keys = tenant_keyspace::of_verified_owner(tenant_keyspace::owner_of(begin));
+  const collection_id collection(tenant_keyspace::read_be64(std::string_view(begin).substr(keys.owner().bytes.size())));
+  const auto progress = find_snapshot_progress(write_overlay(kv), keys, collection);
+  if (!progress) return progress.error();
+  if (!*progress || ((*progress)->kind == task_kind::writing && holds.version() != version)) return {};
+  return check_readable((*progress)->kind);
+}
 }  // namespace
 
 result<std::vector<std::string>> collection_store::ask(std::vector<shard_line::question> questions) const {
@@ -35,9 +60,13 @@ result<collection_store::value> collection_store::get(const std::string& key) co
   }
   std::string bytes;
   const lost_vector_marks marks(marks_lost_);
-  const auto found = kv_->get(kv_family::points, key, bytes, at_);
-  if (!found) return found.error();
-  return *found ? value(std::move(bytes)) : value();
+  for (const auto& holds = *kv_->held();;) {
+    const auto version = holds.version();
+    const auto held = at_ ? nullptr : holds.find(key);
+    const auto found = kv_->get(kv_family::points, key, bytes, held ? held.get() : at_);
+    if (!found) return found.error();
+    if (at_ || held || holds.version() == version) return *found ? value(std::move(bytes)) : value();
+  }
 }
 
 result<std::vector<collection_store::value>> collection_store::get(std::span<const std::string> keys) const {
@@ -83,11 +112,7 @@ result<std::vector<collection_store::value>> collection_store::get(std::span<con
 result<void> collection_store::scan(kv_family family, const std::string& begin, const std::string& end, kv_store::visitor visit, std::size_t bytes) const {
   if (!is_spread_) {
     const lost_vector_marks marks(marks_lost_);
-    if (auto scanned = kv_->scan(family, begin, end, visit, at_); !scanned || at_ || family != kv_family::points) return scanned;
-    // A restore may have begun since the collection was opened.
-    const auto keys = tenant_keyspace::of_verified_owner(tenant_keyspace::owner_of(begin));
-    const collection_id collection(tenant_keyspace::read_be64(std::string_view(begin).substr(keys.owner().bytes.size())));
-    return check_not_restoring(*kv_, nullptr, keys, collection);
+    return at_ || family != kv_family::points ? kv_->scan(family, begin, end, visit, at_) : scan_whole(*kv_, begin, end, visit);
   }
   std::string key = begin;
   for (auto page_bytes = bytes != 0 ? bytes : first_page_bytes;; page_bytes = std::min(4 * page_bytes, page_bytes_max)) {

@@ -18,8 +18,9 @@ struct shard_delta {
   std::vector<row> rows;
   std::vector<tombstone> tombstones;
   shard_counters counters;
-  bool reload = false;  ///< a restore has changed points that no delta lists: read the store, unless loaded up to
-                        ///< `counters.last_seq`
+  bool reload = false;      ///< a restore has changed points that no delta lists: read the store, unless loaded up to
+                            ///< `counters.last_seq`
+  bool unfinished = false;  ///< a part of a staged write: no view may show it before a delta without this flag
 };
 
 struct catalog_change {

@@ -23,7 +23,7 @@ bool is_forgotten_in_time(kv_family family, std::string_view key) {
   return family == kv_family::points && (kind_of(key) == 'T' || kind_of(key) == 'G');
 }
 
-result<void> scan(const kv_store& kv, const kv_snapshot* at, kv_family family, std::string_view after, group_id group, std::uint32_t groups,
+result<void> scan(const kv_store& kv, const kv_snapshot* at, kv_family family, std::string_view after, group_id group, group_hash groups,
                   bool with_released, bool with_lost, kv_store::visitor visit) {
   const lost_vectors_as_references carried;  // also without `with_lost`: the scan touches keys of other groups
   std::optional<tenant_id> has_lost;
@@ -52,11 +52,11 @@ result<void> scan(const kv_store& kv, const kv_snapshot* at, kv_family family, s
 }  // namespace
 
 result<void> scan_group(const kv_store& kv, const kv_snapshot* at, kv_family family, std::string_view after, group_id group,
-                        std::uint32_t groups, kv_store::visitor visit) {
+                        group_hash groups, kv_store::visitor visit) {
   return scan(kv, at, family, after, group, groups, true, format_gate::allows(format_gate::release_0_3), visit);
 }
 
-result<state_digest> digest_of_group(const kv_store& kv, const kv_snapshot* at, group_id group, std::uint32_t groups,
+result<state_digest> digest_of_group(const kv_store& kv, const kv_snapshot* at, group_id group, group_hash groups,
                                      const std::function<bool()>& give_up, std::string* lost) {
   constexpr std::size_t block_bytes = 1u << 20;
   state_digest so_far{};

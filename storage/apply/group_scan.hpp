@@ -3,6 +3,7 @@
 #include <array>
 #include <functional>
 
+#include "storage/apply/annex.hpp"
 #include "storage/kv/kv_store.hpp"
 
 namespace waggle {
@@ -11,12 +12,12 @@ namespace waggle {
 /// files a shard has. For a copy: with tenants that the group has released, and may get back. A record with lost vectors comes as a
 /// quarantined one, or fails the scan until the upgrade is finalized.
 result<void> scan_group(const kv_store& kv, const kv_snapshot* at, kv_family family, std::string_view after, group_id group,
-                        std::uint32_t groups, kv_store::visitor visit);
+                        group_hash groups, kv_store::visitor visit);
 
 using state_digest = std::array<std::uint8_t, 32>;
 /// Replicas have the same one after the same entry. SHUTTING_DOWN: it was given up.
 /// With `lost`, records with lost vectors count only by their keys, of which it gets a hash ("": none); without, they fail it.
-result<state_digest> digest_of_group(const kv_store& kv, const kv_snapshot* at, group_id group, std::uint32_t groups,
+result<state_digest> digest_of_group(const kv_store& kv, const kv_snapshot* at, group_id group, group_hash groups,
                                      const std::function<bool()>& give_up, std::string* lost = nullptr);
 
 }  // namespace waggle

@@ -7,7 +7,7 @@
 namespace waggle {
 
 /// Keys behind all tenants (group_keys.hpp, storage/kv/tenant_route): sixteen 0xff bytes, a kind, then a group or a tenant.
-key_place place_of_key(std::string_view key, std::uint32_t groups) {
+key_place place_of_key(std::string_view key, group_hash groups) {
   constexpr std::size_t head = sizeof(tenant_id), group_bytes = 4;
   const auto owner = tenant_keyspace::owner_of(key);
   if (!std::all_of(owner.bytes.begin(), owner.bytes.end(), [](auto byte) { return byte == 0xff; }))

@@ -13,7 +13,7 @@ namespace waggle {
 inline constexpr std::uint32_t replication_groups_max = 64;  ///< sets of groups are stored as bit masks
 
 /// Until the tenant is moved (residence.hpp). `groups`: those that the cluster was created with. Nobody in particular, and a node's own records, are in group 0.
-inline group_id home_group(const tenant_id& tenant, std::uint32_t groups) {
+inline group_id home_group(const tenant_id& tenant, group_hash groups) {
   if (tenant.is_nil()) return group_id{};
   if (is_annex(tenant) && tenant.bytes[7] == annex_in_added_group) return group_id(tenant.bytes[9]);
   const auto mix = [](std::uint64_t x) {  // MurmurHash3's finalizer
@@ -23,7 +23,8 @@ inline group_id home_group(const tenant_id& tenant, std::uint32_t groups) {
   };
   std::uint64_t halves[2] = {0, 0};  // big-endian
   for (std::size_t i = 0; i < tenant.bytes.size(); ++i) halves[i / 8] = halves[i / 8] << 8 | tenant.bytes[i];
-  return group_id(static_cast<std::uint32_t>(mix(mix(halves[0]) ^ halves[1]) % groups));
+  const std::uint32_t first = groups.skips_control ? 1 : 0;
+  return group_id(first + static_cast<std::uint32_t>(mix(mix(halves[0]) ^ halves[1]) % (groups.count - first)));
 }
 
 /// To which group a key of the shared database's families `points` and `meta` belongs, and the first key behind it that may be another's.
@@ -37,6 +38,6 @@ struct key_place {
     return tenant ? has_tenant(*tenant) : group == which;
   }
 };
-key_place place_of_key(std::string_view key, std::uint32_t groups);
+key_place place_of_key(std::string_view key, group_hash groups);
 
 }  // namespace waggle

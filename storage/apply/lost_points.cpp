@@ -81,7 +81,7 @@ bool is_point_lost(const kv_store& kv, const collection_record& of, shard_id sha
 }
 
 std::optional<collection_record> find_distributed_collection(const kv_store& kv, const tenant_id& annex,
-                                                             collection_id shard, std::uint32_t hashed_groups) {
+                                                             collection_id shard, group_hash hashed_groups) {
   const auto group = home_group(annex, hashed_groups);
   std::optional<tenant_id> owner;
   const auto visited = visit_accounts(kv, std::nullopt, [&](const tenant_id& one, const tenant_record& account) {

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "storage/apply/annex.hpp"
 #include "storage/apply/collection_store.hpp"
 #include "storage/apply/point_record.hpp"
 
@@ -32,6 +33,6 @@ bool is_point_lost(const kv_store& kv, const collection_record& of, shard_id sha
 /// The distributed collection that an annex's shard belongs to, if this node has its primary group. Reads every
 /// account.
 std::optional<collection_record> find_distributed_collection(const kv_store& kv, const tenant_id& annex,
-                                                             collection_id shard, std::uint32_t hashed_groups);
+                                                             collection_id shard, group_hash hashed_groups);
 
 }  // namespace waggle

@@ -12,6 +12,8 @@ apply_lib = static_library('waggle_apply',
   custom_target(kwargs: core_unit, output: 'shard_history.unity.cpp', input: [
     'apply_documents.cpp', 'apply_replacement.cpp', 'apply_shard_history.cpp', 'settings_changes.cpp',
     'shard_history.cpp', 'snapshot_handover.cpp', 'staged_chunks.cpp']),
+  custom_target(kwargs: core_unit, output: 'staged_writes.unity.cpp', input: [
+    'apply_staged_writes.cpp', 'staged_changes.cpp', 'staged_writer.cpp']),
   custom_target(kwargs: core_unit, output: 'stores.unity.cpp', input: [
     'account.cpp', 'collection_store.cpp', 'graph_header.cpp', 'group_scan.cpp', 'history.cpp', 'history_reader.cpp', 'home_group.cpp',
     'keyspace.cpp', 'layout.cpp', 'layout_convert.cpp', 'parents.cpp', 'reported.cpp', 'residence.cpp', 'stored_point.cpp',

@@ -146,7 +146,7 @@ result<collection_record> decode_collection(std::string_view bytes) {
   if (found == collection_version_with_task) {
     auto& task = record.task.emplace();
     task.kind = static_cast<task_kind>(r.fixed<std::uint8_t>());
-    if (task.kind > task_kind::patching) r.fail();
+    if (task.kind > task_kind::writing) r.fail();
     task.snapshot = r.text();
     task.as_of_ms = r.fixed<std::int64_t>();
     task.position = r.varint();
@@ -193,6 +193,7 @@ constexpr std::uint8_t tenant_version_with_backups = 5;
 constexpr std::uint8_t tenant_version_with_annexes = 6;
 constexpr std::uint8_t tenant_version_with_models = 7;
 constexpr std::uint8_t tenant_version_with_graph = 8;
+constexpr std::uint8_t tenant_version_with_work = 9;
 
 template <class Counters, class Each>
 void each_counter(Counters& u, std::uint8_t record_version, Each each) {
@@ -203,6 +204,7 @@ void each_counter(Counters& u, std::uint8_t record_version, Each each) {
     for (auto* v : {&u.cpu_us, &u.bytes_in, &u.bytes_out}) each(*v);
   if (record_version >= tenant_version_with_models)
     for (const auto& counter : model_counters) each(u.models.*counter.value);
+  if (record_version >= tenant_version_with_work) each(u.total_cpu_us);
 }
 void put(byte_writer& w, const usage_mark& m, std::uint8_t record_version) {
   w.varint(m.position);
@@ -232,7 +234,7 @@ bool tells_of_graph(const tenant_record& record) {
 std::string encode_mark(const usage_mark& mark) {
   std::string out;
   byte_writer w(out);
-  const auto written = mark.graph.bytes > 0 ? tenant_version_with_graph : mark.total.models.any() ? tenant_version_with_models : tenant_version;
+  const auto written = mark.total.total_cpu_us > 0 ? tenant_version_with_work : mark.graph.bytes > 0 ? tenant_version_with_graph : mark.total.models.any() ? tenant_version_with_models : tenant_version;
   w.fixed(written);
   put(w, mark, written);
   return out;
@@ -241,7 +243,7 @@ std::string encode_mark(const usage_mark& mark) {
 result<usage_mark> decode_mark(std::string_view bytes) {
   byte_reader r(bytes);
   const auto found = r.fixed<std::uint8_t>();
-  if (found != tenant_version && found != tenant_version_with_models && found != tenant_version_with_graph) return corrupt("usage mark version");
+  if (found != tenant_version && (found < tenant_version_with_models || found > tenant_version_with_work)) return corrupt("usage mark version");
   const auto mark = get_mark(r, found);
   if (!r.done()) return corrupt("usage mark");
   return mark;
@@ -251,7 +253,8 @@ std::string encode_tenant(const tenant_record& record) {
   std::string out;
   byte_writer w(out);
   // The other marks are older, and counters only grow.
-  const auto written = tells_of_graph(record)    ? tenant_version_with_graph
+  const auto written = record.now.total.total_cpu_us > 0 ? tenant_version_with_work
+                       : tells_of_graph(record)    ? tenant_version_with_graph
                        : record.now.total.models.any() ? tenant_version_with_models
                        : record.annexes != 0     ? tenant_version_with_annexes
                        : record.backup_bytes > 0 ? tenant_version_with_backups
@@ -282,7 +285,7 @@ std::string encode_tenant(const tenant_record& record) {
 result<decoded_tenant> decode_tenant(std::string_view bytes) {
   byte_reader r(bytes);
   const auto found = r.fixed<std::uint8_t>();
-  if (found < 1 || found > tenant_version_with_graph) return corrupt("tenant version");
+  if (found < 1 || found > tenant_version_with_work) return corrupt("tenant version");
   decoded_tenant out;
   auto& record = out.record;
   record.expires = found == expiring_tenant_version;

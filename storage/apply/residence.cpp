@@ -53,12 +53,12 @@ bool residences::is_away(const tenant_id& tenant) const {
   return known && known->now != residence::stage::here;
 }
 
-bool residences::has(const tenant_id& tenant, std::uint32_t groups) const {
+bool residences::has(const tenant_id& tenant, group_hash groups) const {
   const auto known = find(tenant);
   return known ? known->now == residence::stage::here : home_group(tenant, groups) == group;
 }
 
-bool residences::may_have(const tenant_id& tenant, std::uint32_t groups) const {
+bool residences::may_have(const tenant_id& tenant, group_hash groups) const {
   const auto known = find(tenant);
   return has(tenant, groups) || (known && known->now == residence::stage::released);
 }

@@ -9,6 +9,7 @@
 
 #include "base/error.hpp"
 #include "base/ids.hpp"
+#include "storage/apply/annex.hpp"
 
 namespace waggle {
 
@@ -48,9 +49,9 @@ struct residences {
   /// The group takes no entry for it.
   bool is_away(const tenant_id& tenant) const;
   /// Its keys are the group's state, in a cluster of so many groups.
-  bool has(const tenant_id& tenant, std::uint32_t groups) const;
+  bool has(const tenant_id& tenant, group_hash groups) const;
   /// The same, or they may be again: a copy of the state needs them.
-  bool may_have(const tenant_id& tenant, std::uint32_t groups) const;
+  bool may_have(const tenant_id& tenant, group_hash groups) const;
   bool any_open() const;
   /// Of the last step that ended a move; 0: there was none. Nobody can make the state of a log that begins before it.
   std::uint64_t last_index() const;

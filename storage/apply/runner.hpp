@@ -45,6 +45,7 @@ class state_machine::runner {
   result<void> operator()(const patch_payloads_op& op);
   result<void> operator()(const set_expiry_op& op);
   result<void> operator()(const copy_points_op& op);
+  result<void> operator()(const drop_replaced_op& op);
   result<void> operator()(const create_snapshot_op& op);
   result<void> operator()(const restore_snapshot_op& op);
   result<void> operator()(const snapshot_indexes_op& op);
@@ -107,20 +108,29 @@ class state_machine::runner {
   bool may_change_graph(const operation& op) const;
   /// Refuses what grows beyond the graph's limits; enters its size into the owner's account.
   result<void> count_graph();
+  result<void> account_graph(const graph_size& size);
   // apply_filter_writes.cpp
-  result<void> begin_staging(std::uint64_t attempt, snapshot_progress& progress);
+  result<void> begin_staging(std::uint64_t attempt, task_kind kind, snapshot_progress& progress);
   result<void> stage_matches(const filter_write_op& op, staged_write& staged);
   result<void> commit_staged(snapshot_progress& progress);
   /// Aborts a write whose request has fallen silent.
-  result<void> expire_staging(const staged_write& staged);
-  result<void> staged_step(staged_write& staged);
+  result<void> expire_staging(const snapshot_progress& progress);
+  result<void> staged_step(staged_write& staged, holding most);
+  result<holding> apply_match_chunk(std::string_view bytes);
+  // apply_staged_writes.cpp
+  /// `own`: the operation's attempt holds the lock.
+  result<void> run_staged_write(const filter_write_op& op, snapshot_progress& progress, bool own);
+  result<void> commit_changes(const filter_write_op& op, snapshot_progress& progress);
+  result<holding> apply_change_chunk(std::string_view bytes);
   // apply_snapshots.cpp
   void put_task(snapshot_task task);
-  result<void> step_snapshot_task(std::uint64_t step);
+  result<void> step_snapshot_task(const snapshot_task_op& op);
+  /// Gives each shard a delta, so that the entry is answered only when they show all earlier ones.
+  result<void> touch_shards();
   result<void> end_snapshot_task();
   /// These return the lower bound of the ids that are left; "": the shard is done.
-  result<std::string> copy_step(const snapshot_progress& at);
-  result<std::string> restore_step(const snapshot_progress& at);
+  result<std::string> copy_step(const snapshot_progress& at, holding most);
+  result<std::string> restore_step(const snapshot_progress& at, holding most);
   // The past: apply_history.cpp.
   result<void> begin_history();
   result<void> set_history(const history_policy& policy);
@@ -131,6 +141,8 @@ class state_machine::runner {
   void drop_history();
   void refuse_growth(quota_type type, std::uint64_t limit, std::uint64_t used, std::uint64_t requested, std::uint64_t bytes_requested = 0);
   result<void> refuse(ec code, std::string message = {});
+  /// Because of the task of `busy`, or of the entry's collection.
+  result<void> refuse_as_busy(const collection_record* busy = nullptr);
   /// Whoever has that name, also as an alias; null: nobody.
   result<std::shared_ptr<const collection_record>> holder_of(const std::string& name);
   struct alias_holders;
@@ -166,6 +178,7 @@ class state_machine::runner {
   model_usage told_models_;  ///< what shards have had embedded since they last told
   bool commits_graph_ = false;
   graph_size graph_before_;  ///< set by whatever may make the graph grow
+  std::optional<graph_size> committed_graph_;  ///< set by the commit of any staged write, whose points are not stored yet
   shard_terms terms_;
 };
 

@@ -8,6 +8,7 @@
 #include "storage/apply/parents.hpp"
 #include "storage/apply/records.hpp"
 #include "storage/apply/snapshot_task.hpp"
+#include "storage/apply/staged_changes.hpp"
 #include "storage/apply/vector_rules.hpp"
 #include "storage/chunk_stage.hpp"
 #include "storage/kv/value_sharing.hpp"
@@ -30,11 +31,6 @@ std::optional<std::string> parent_of(const std::string& payload) {
   return std::string(parent.as_string());
 }
 
-/// Whether `retire` may store a copy.
-bool keeps_old_points(const history_writer* history, const collection_record& collection) {
-  return history != nullptr || (collection.task && collection.task->kind == task_kind::snapshot);
-}
-
 std::string change_value(char op, std::string_view id) {
   std::string value(1, op);
   value += id;
@@ -49,6 +45,26 @@ shard_writer::shard_writer(write_overlay& overlay, std::uint64_t& written, std::
       keys_(tenant_keyspace::of_verified_owner(collection_->owner)),
       shard_(shard) {
   delta_.key = {collection_->owner, collection_->id, shard};
+}
+
+/// `retire` may store a copy, and a rehearsal compares them.
+bool shard_writer::keeps_old_points() const {
+  return history_ != nullptr || recorder_ != nullptr || (collection_->task && collection_->task->kind == task_kind::snapshot);
+}
+
+void shard_writer::record_put(const stored_point* old, const point& now) {
+  using kind = staged_change::kind;
+  const auto* was = old != nullptr && old->missing.by_name.empty() ? &old->data : nullptr;
+  const bool same_vectors = was != nullptr && was->vector == now.vector && was->named == now.named && was->sparse == now.sparse &&
+                            was->stored_as == now.stored_as && was->id.integer() == now.id.integer();
+  staged_change change{kind::point, now.id.str(), {}};
+  if (same_vectors && was->expires_ms == now.expires_ms)
+    change = {kind::payload, now.id.str(), now.payload};
+  else if (same_vectors && was->payload == now.payload)
+    change = {kind::expiry, now.id.str(), tenant_keyspace::be64(static_cast<std::uint64_t>(now.expires_ms))};
+  else
+    change.value = encode_point(seq_no{}, now);
+  recorder_->add(shard_, std::move(change), std::max(logical_bytes(now), old != nullptr ? logical_bytes(old->data) : 0));
 }
 
 result<void> shard_writer::load() {
@@ -124,7 +140,7 @@ void shard_writer::add_row(point&& p, const missing_vectors& missing) {
   auto record = encode_stored_point(seq, p, missing);
   const bool whole = !record.starts_with(value_reference::version_1);
   overlay_.put(points, keys_.point(collection_->id, shard_, p.id.str()), std::move(record));
-  overlay_.put(points, keys_.change(collection_->id, shard_, seq), change_value('+', p.id.str()));
+  if (recorder_ == nullptr) overlay_.put(points, keys_.change(collection_->id, shard_, seq), change_value('+', p.id.str()));
   if (p.expires_ms != 0) {
     overlay_.put(points, keys_.expiry(collection_->id, shard_, p.expires_ms, seq), p.id.str());
     ++counters_.expiring;
@@ -134,7 +150,7 @@ void shard_writer::add_row(point&& p, const missing_vectors& missing) {
   counters_.payload_bytes += p.payload.size();
   ++counters_.points;
   if (!whole) return request_reload();  // its zeros must not reach a segment
-  if (collection_->is_indexed()) delta_.rows.push_back({seq, std::move(p)});
+  if (collection_->is_indexed() && recorder_ == nullptr) delta_.rows.push_back({seq, std::move(p)});
 }
 
 result<item_outcome> shard_writer::upsert(point&& p, write_outcome& out, const missing_vectors& missing) {
@@ -156,7 +172,7 @@ result<item_outcome> shard_writer::put(point&& p, write_outcome& out, const miss
     item.code = ec::dimension_mismatch;
     return item;
   }
-  const lost_vectors_as_zeros discarded(!keeps_old_points(history_, *collection_));
+  const lost_vectors_as_zeros discarded(!keeps_old_points());
   auto old = find(p.id.str(), out);
   if (!old) return old.error();
   item.seq = next_seq();
@@ -167,13 +183,14 @@ result<item_outcome> shard_writer::put(point&& p, write_outcome& out, const miss
   const auto before = *old ? logical_bytes((*old)->data) : 0, after = logical_bytes(p);
   (after > before ? out.bytes_added : out.bytes_freed) += after > before ? after - before : before - after;
   ++(item.created ? out.inserted : out.updated);
+  if (recorder_ != nullptr) record_put(*old ? &**old : nullptr, p);
   add_row(std::move(p), missing);
   return item;
 }
 
 result<item_outcome> shard_writer::erase(const std::string& id, seq_no only_version, write_outcome& out) {
   item_outcome item;
-  const lost_vectors_as_zeros discarded(!keeps_old_points(history_, *collection_));
+  const lost_vectors_as_zeros discarded(!keeps_old_points());
   auto old = find(id, out);
   if (!old) return old.error();
   if (!*old) {
@@ -198,6 +215,7 @@ result<seq_no> shard_writer::remove(const stored_point& old, write_outcome& out)
   overlay_.erase(points, keys_.point(collection_->id, shard_, id));
   overlay_.put(points, keys_.change(collection_->id, shard_, seq), change_value('-', id));
   ++out.deleted;
+  if (recorder_ != nullptr) recorder_->add(shard_, {staged_change::kind::erase, id, {}}, logical_bytes(old.data));
   return seq;
 }
 
@@ -261,25 +279,31 @@ result<item_outcome> shard_writer::patch(const std::string& id, seq_no only_vers
   return put(std::move(changed), out, (*old)->missing);
 }
 
-result<void> shard_writer::replace_text(const replace_text_op& op, write_outcome& out) {
-  const lost_vectors_as_zeros discarded(!keeps_old_points(history_, *collection_));
+result<void> shard_writer::erase_text(const std::string& parent, const std::vector<std::string_view>& kept, write_outcome& out) {
+  const lost_vectors_as_zeros discarded(!keeps_old_points());
   std::vector<std::string> old_ids;
-  const auto [begin, end] = keys_.range(collection_->id, shard_, 'P', op.parent + "#");
+  const auto [begin, end] = keys_.range(collection_->id, shard_, 'P', parent + "#");
   auto scanned = overlay_.scan(points, begin, end, [&](std::string_view key, std::string_view) {
     const auto id = tenant_keyspace::rest(key);
-    const auto number = id.substr(op.parent.size() + 1);
+    const auto number = id.substr(parent.size() + 1);
     if (!number.empty() && number.find_first_not_of("0123456789") == number.npos) old_ids.emplace_back(id);
   });
   if (!scanned) return scanned.error();
-  // A point that is written again is an update, not a delete and an insert.
-  std::unordered_set<std::string_view> written_again;
-  for (const auto& p : op.points) written_again.insert(p.id.str());
-  old_ids.push_back(op.parent);
+  const std::unordered_set<std::string_view> spared(kept.begin(), kept.end());
+  old_ids.push_back(parent);
   for (const auto& id : old_ids) {
-    if (written_again.contains(id)) continue;
+    if (spared.contains(id)) continue;
     auto item = erase(id, seq_no{}, out);
     if (!item) return item.error();
   }
+  return {};
+}
+
+result<void> shard_writer::replace_text(const replace_text_op& op, write_outcome& out) {
+  // A point that is written again is an update, not a delete and an insert.
+  std::vector<std::string_view> written_again;
+  for (const auto& p : op.points) written_again.push_back(p.id.str());
+  if (auto erased = erase_text(op.parent, written_again, out); !erased) return erased;
   for (const auto& p : op.points) {
     auto item = upsert(point(p), out);
     if (!item) return item.error();
@@ -353,7 +377,8 @@ result<void> shard_writer::restore_point(const std::string& id, std::string_view
   return rewrite(present.empty() ? nullptr : &*old, &*wanted);
 }
 
-result<item_outcome> shard_writer::stage(const std::string& id, seq_no only_version, const json_value& changes, staged_write& staged) {
+result<item_outcome> shard_writer::stage(const std::string& id, seq_no only_version, const json_value& changes, staged_write& staged,
+                                         const std::string* replacement) {
   const auto old = read(id);
   if (!old) return old.error();
   if (!*old || (*old)->data.expired(now_ms_)) return item_outcome{ec::vector_not_found, {}, false};
@@ -362,8 +387,8 @@ result<item_outcome> shard_writer::stage(const std::string& id, seq_no only_vers
   const auto& payload = (*old)->data.payload;
   const auto before = logical_bytes((*old)->data);
   std::uint64_t after = 0;
-  if (changes.present()) {
-    const auto merged = merge_patch(payload, changes);
+  if (changes.present() || replacement != nullptr) {
+    const auto merged = replacement != nullptr ? result<std::string>(*replacement) : merge_patch(payload, changes);
     if (!merged) return item_outcome{merged.error().code, {}, false};
     after = before - payload.size() + merged->size();
     size.payload_bytes += merged->size();
@@ -393,6 +418,22 @@ result<std::uint64_t> shard_writer::write_staged(const std::string& id, const js
   return logical_bytes((*old)->data);
 }
 
+result<std::uint64_t> shard_writer::write_change(staged_change&& change) {
+  using kind = staged_change::kind;
+  const bool keeps_vectors = change.what == kind::payload || change.what == kind::expiry;
+  const lost_vectors_as_zeros discarded(!keeps_vectors && !keeps_old_points());
+  const auto old = read(change.id);
+  if (!old) return old.error();
+  if (!*old && change.what != kind::point) return std::uint64_t{0};
+  auto wanted = change.what == kind::point ? decode_stored_point(change.id, change.value) : result<stored_point>(keeps_vectors ? **old : stored_point{});
+  if (!wanted) return wanted.error();
+  if (change.what == kind::payload) wanted->data.payload = std::move(change.value);
+  if (change.what == kind::expiry) wanted->data.expires_ms = static_cast<std::int64_t>(tenant_keyspace::read_be64(change.value));
+  const auto bytes = std::max(logical_bytes(wanted->data), *old ? logical_bytes((*old)->data) : 0);
+  if (auto done = rewrite(*old ? &**old : nullptr, change.what == kind::erase ? nullptr : &*wanted); !done) return done.error();
+  return bytes;
+}
+
 result<void> shard_writer::rewrite(const stored_point* old, stored_point* wanted) {
   const auto before = mark();
   if (wanted) {
@@ -406,7 +447,7 @@ result<void> shard_writer::rewrite(const stored_point* old, stored_point* wanted
     if (auto gone = remove(*old, counted_at_the_start); !gone) return gone.error();
   }
   set_size({before.counters.points, before.counters.bytes, before.counters.payload_bytes});
-  roll_back({counters_, before.rows, before.tombstones, before.reload});  // only the delta
+  if (!collection_->writing()) roll_back({counters_, before.rows, before.tombstones, before.reload});  // only the delta
   return {};
 }
 

@@ -9,7 +9,9 @@
 
 namespace waggle {
 
+class change_recorder;
 class json_value;
+struct staged_change;
 struct staged_write;
 
 class shard_writer {
@@ -20,10 +22,12 @@ class shard_writer {
   result<void> load();
   /// For the operations that follow: the collection as it is now, and the time of their entry. What has ended by then is not there.
   /// `history`: gets what they change; null: nobody keeps it.
-  void begin(std::shared_ptr<const collection_record> collection, std::int64_t now_ms, history_writer* history) {
+  void begin(std::shared_ptr<const collection_record> collection, std::int64_t now_ms, history_writer* history, change_recorder* recorder) {
     collection_ = std::move(collection);
     now_ms_ = now_ms;
     history_ = history;
+    recorder_ = recorder;
+    delta_.unfinished = collection_->writing();
     ahead_.clear();
   }
   /// Until the next `begin`. Many sorted ids that lie close together, as a filter finds them, are read in one pass that
@@ -39,20 +43,27 @@ class shard_writer {
                              write_outcome& out);
   result<item_outcome> set_expiry(const set_expiry_op& op, write_outcome& out);
   result<void> replace_text(const replace_text_op& op, write_outcome& out);
+  /// Deletes the point `parent` and its chunks, except `kept`.
+  result<void> erase_text(const std::string& parent, const std::vector<std::string_view>& kept, write_outcome& out);
   /// None, and deletes it, when it has ended.
   result<std::optional<stored_point>> find(const std::string& id, write_outcome& out);
   result<snapshot_record> create_snapshot(const std::string& id, std::int64_t now_ms);
   result<void> restore_snapshot(const std::string& id, write_outcome& out);
 
   /// Writes nothing: adds to `staged` what patching the point would do, or, without a patch, deleting it.
-  result<item_outcome> stage(const std::string& id, seq_no only_version, const json_value& changes, staged_write& staged);
+  /// `replacement` stands for a patch that gives this payload.
+  result<item_outcome> stage(const std::string& id, seq_no only_version, const json_value& changes, staged_write& staged,
+                             const std::string* replacement = nullptr);
 
-  // A restore or staged write in steps. The counters have its final size from the start, and the delta gets no rows.
+  // A restore or staged write in steps. The counters have its final size from the start, and the delta gets rows only while `writing`.
   void set_size(const restored_size& size);
   /// Both are encoded points; "": there is none. A point that is already as saved keeps its version.
   result<void> restore_point(const std::string& id, std::string_view present, std::string_view saved);
   /// Does what `stage` has counted, even if the point has expired since. Returns its former logical bytes.
   result<std::uint64_t> write_staged(const std::string& id, const json_value& changes);
+  /// Likewise. Returns the logical bytes that it has read or written, whichever are more.
+  result<std::uint64_t> write_change(staged_change&& change);
+  void finish_task() { delta_.unfinished = false; }
   void request_reload() { delta_.reload = true; }
 
   /// Where it stands; `roll_back` takes what came after out of the counters and the delta.
@@ -84,6 +95,9 @@ class shard_writer {
   /// Takes the old version out of index and counters; the change at `at` replaces it.
   result<void> retire(const stored_point& old, seq_no at);
   seq_no next_seq();
+  void record_put(const stored_point* old, const point& now);
+  /// Whether the vectors of a point that is replaced or deleted are needed.
+  bool keeps_old_points() const;
 
   write_overlay& overlay_;
   std::uint64_t& written_;
@@ -92,6 +106,7 @@ class shard_writer {
   shard_id shard_;
   std::int64_t now_ms_ = 0;
   history_writer* history_ = nullptr;
+  change_recorder* recorder_ = nullptr;
   shard_counters counters_;
   shard_delta delta_;
   bool guessed_ = false;

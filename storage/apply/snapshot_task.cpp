@@ -4,6 +4,7 @@
 #include "storage/apply/records.hpp"
 #include "storage/apply/stored_point.hpp"
 #include "storage/chunk_stage.hpp"
+#include "storage/kv/held_snapshots.hpp"
 #include "storage/kv/quarantined_records.hpp"
 
 namespace waggle {
@@ -50,7 +51,7 @@ result<snapshot_progress> decode_snapshot_progress(std::string_view bytes) {
       for (auto* n : {&one.rounds, &one.size.points, &one.size.bytes, &one.size.payload_bytes}) *n = r.varint();
     }
   }
-  if (!known || progress.kind > task_kind::patching || !r.done()) return failure(ec::corrupt_data);
+  if (!known || progress.kind > task_kind::writing || !r.done()) return failure(ec::corrupt_data);
   return progress;
 }
 
@@ -121,10 +122,19 @@ result<void> check_not_restoring(const kv_store& kv, const kv_snapshot* at, cons
                                  collection_id collection) {
   const auto progress = find_snapshot_progress(write_overlay(kv, at), keys, collection);
   if (!progress) return progress.error();
-  if (!*progress || !rewrites_points((*progress)->kind)) return {};
+  return *progress ? check_readable((*progress)->kind) : result<void>();
+}
+
+result<void> check_readable(task_kind during) {
+  if (!rewrites_points(during)) return {};
   failure why(ec::not_ready, std::string(snapshot_task_running));
   why.retry_after_seconds = 1;
   return why;
+}
+
+std::shared_ptr<const kv_snapshot> held_snapshot_of(const kv_store& kv, const tenant_id& owner,
+                                                    collection_id collection) {
+  return kv.held()->find(tenant_keyspace::of_verified_owner(owner).collection_range(collection).first);
 }
 
 result<void> snapshot_planner::advance() { return large_ ? measure() : read_totals(); }
@@ -155,7 +165,8 @@ result<void> snapshot_planner::read_totals() {
   // A snapshot that is still being copied would measure too small.
   const auto running = find_snapshot_progress(store_, keys_, of_.id);
   if (!running) return running.error();
-  if (*running) return failure(ec::not_ready, std::string(snapshot_task_running));
+  if (*running && (*running)->kind < task_kind::preparing)
+    return failure(ec::not_ready, std::string(snapshot_task_running));
   return {};
 }
 

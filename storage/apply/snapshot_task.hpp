@@ -11,6 +11,8 @@ namespace waggle {
 /// The message of the NOT_READY that a collection's task causes.
 inline constexpr std::string_view snapshot_task_running =
     "The collection is busy with a snapshot, a restore or a large write by filter; retry";
+/// The same for the lock of a staged write, which is short. The leader proposes such an entry again.
+inline constexpr std::string_view staged_write_running = "The collection is busy with a large write; retry";
 
 /// What a write by filter has staged, and what committing it does.
 struct staged_write {
@@ -60,15 +62,30 @@ std::string snapshot_progress_key(const tenant_keyspace& keys, collection_id col
 result<std::optional<snapshot_progress>> find_snapshot_progress(const write_overlay& store, const tenant_keyspace& keys,
                                                                 collection_id collection);
 
-/// The step with that number, for the collection's task.
-inline snapshot_task_op task_step(const collection_record& of, std::uint64_t step) {
-  const bool frees = !of.task || of.task->kind == task_kind::staging || of.task->kind == task_kind::deleting;
-  return {.what = frees ? snapshot_task_op::action::freeing_step : snapshot_task_op::action::step, .step = step};
+/// What a step may do while other tenants wait for it. Needs protocol version 19.
+inline constexpr restored_size bounded_step_size{256, std::uint64_t{512} << 10, 0};
+inline snapshot_task_op bounded_step(snapshot_task_op::action what, std::uint64_t step) {
+  return {.what = what, .step = step, .sizes = {bounded_step_size}};
 }
+
+/// The step with that number, for the collection's task.
+inline snapshot_task_op task_step(const collection_record& of, std::uint64_t step, bool bounded = false) {
+  using action = snapshot_task_op::action;
+  const bool frees =
+      !of.task || of.has_staged_write() || of.task->kind == task_kind::staging || of.task->kind == task_kind::deleting;
+  const auto what = frees ? action::freeing_step : action::step;
+  return bounded ? bounded_step(what, step) : snapshot_task_op{.what = what, .step = step};
+}
+
+/// While a staged write is rolled forward, the store as it was before. Null otherwise, and after a restart. Does not
+/// block.
+std::shared_ptr<const kv_snapshot> held_snapshot_of(const kv_store& kv, const tenant_id& owner,
+                                                    collection_id collection);
 
 /// NOT_READY while the collection's points are partly rewritten. `at`: null for the present.
 result<void> check_not_restoring(const kv_store& kv, const kv_snapshot* at, const tenant_keyspace& keys,
                                  collection_id collection);
+result<void> check_readable(task_kind during);
 
 /// Decides whether a snapshot or restore needs a task, and measures what a restore will leave in each shard.
 class snapshot_planner {

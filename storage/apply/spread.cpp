@@ -52,13 +52,13 @@ Enum read_choice(byte_reader& r, Enum last) {
 }
 }  // namespace
 
-tenant_id annex_of(const tenant_id& owner, group_id group, std::uint32_t groups) {
+tenant_id annex_of(const tenant_id& owner, group_id group, group_hash groups) {
   const auto digest = sha256("annex " + to_string(owner) + " " + std::to_string(group.value));
   tenant_id id;
   std::copy_n(digest.begin(), id.bytes.size(), id.bytes.begin());
   id.bytes[6] = annex_version;
   id.bytes[8] = annex_variant;
-  if (group.value >= groups) {
+  if (group.value >= groups.count) {
     id.bytes[7] = annex_in_added_group;
     id.bytes[9] = static_cast<std::uint8_t>(group.value);
     return id;

@@ -23,6 +23,15 @@ bool is_erasure(const log_entry& entry) {
   });
 }
 
+/// The commit of a staged write takes a snapshot of the store, and a bounded step keeps no earlier writer waiting.
+bool begins_batch(const log_entry& entry) {
+  if (entry.parts.size() != 1 || entry.parts.front().ops.empty()) return false;
+  const auto& last = entry.parts.front().ops.back();
+  const auto* staged = std::get_if<filter_write_op>(&last);
+  const auto* task = std::get_if<snapshot_task_op>(&last);
+  return (staged && staged->what == filter_write_op::action::commit_changes) || (task && task->step != 0 && !task->sizes.empty());
+}
+
 /// It accounts for what has happened already, so it needs no room for its request id.
 bool is_accounting(const log_entry& entry) {
   return !entry.parts.empty() && std::ranges::any_of(entry.parts.front().ops, holds_one_of<count_reads_op, spread_op>);
@@ -83,21 +92,27 @@ result<applied_batch> state_machine::apply(const std::vector<committed_entry>& e
   };
   for (const auto& committed : entries) {
     if (tx.has_task_step || tx.refused_for_damage || tx.written > batch_bytes) break;
-    owners.emplace_back();
     if (committed.index <= last) {
+      owners.emplace_back();
+      done.work.emplace_back();
       done.outcomes.push_back(refused_entry(ec::conflict, "Entry was applied before"));
       continue;
     }
     auto entry = decode_entry(committed.bytes);
     if (!entry) return fail(entry.error());
-    owners.back() = entry->owner;
+    if (!owners.empty() && begins_batch(*entry)) break;
+    owners.push_back(entry->owner);
     erased = kv_.has_tenant_keys() && is_erasure(*entry) ? std::optional(entry->owner) : std::nullopt;
     const auto keys_before = tx.overlay.changed_keys();
+    const auto written_before = tx.written;
     auto outcome = apply_despite_damage(tx, committed, *entry);
     if (!outcome) return fail(outcome.error());
     constexpr std::size_t bulk_keys = 512, bulk_bytes = 256 * 1024;
     if (tx.has_task_step || committed.bytes.size() >= bulk_bytes || tx.overlay.changed_keys() >= keys_before + bulk_keys)
       done.bulk_owners.push_back(entry->owner);
+    constexpr std::uint64_t key_cost = 1024;
+    const auto keys = 1 + tx.overlay.changed_keys() - std::min(keys_before, tx.overlay.changed_keys());
+    done.work.emplace_back(entry->owner, committed.bytes.size() + tx.written - written_before + key_cost * keys);
     last = committed.index;
     // What an annex holds is counted at its tenant's home.
     if (!outcome->repeated && outcome->code == ec::ok && !is_annex(entry->owner)) tx.totals.points += outcome->inserted - outcome->deleted;
@@ -129,6 +144,7 @@ result<applied_batch> state_machine::apply(const std::vector<committed_entry>& e
     if (auto written = kv_.write(batch, kv_sync::no, life_); !written) return fail(written.error());
     keep_accounts(done.accounts, tx.counted_reads);
   }
+  release_holds(tx);
   if (!tx.quarantined.empty()) quarantined_records(kv_).note_change();
   if (tx.refused_for_damage) {
     last_refused_ = last;

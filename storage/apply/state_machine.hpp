@@ -11,6 +11,7 @@
 //
 // Deterministic: no clock, no randomness, only the entries and the store. Idempotent by index: an entry at or below
 // `applied()` changes nothing. Owned by the replication group; one call at a time, on any thread (it reads the disk).
+#include <map>
 #include <memory>
 #include <unordered_map>
 #include <vector>
@@ -20,6 +21,7 @@
 #include "storage/apply/deltas.hpp"
 #include "storage/apply/keyspace.hpp"
 #include "storage/apply/record_change.hpp"
+#include "storage/apply/rehearsal.hpp"
 #include "storage/apply/residence.hpp"
 #include "storage/apply/tenant_record.hpp"
 #include "storage/apply/write_outcome.hpp"
@@ -48,6 +50,8 @@ struct applied_batch {
   std::vector<record_change> records;
   usage_counters counted;  ///< what the accounts of all of them grew by; `billed_counters` only
   std::vector<tenant_id> bulk_owners = {};  ///< of the entries that were large, or changed many keys
+  /// For each outcome: whose entry it was, and its part of the work, in about the cost of one byte.
+  std::vector<std::pair<tenant_id, std::uint64_t>> work = {};
   bool may_differ = false;  ///< from other replicas: a result depended on the numbers of a lost vector
 };
 
@@ -78,6 +82,8 @@ class state_machine {
   /// Makes durable what tenants' databases hold of the entries up to `upto`, which have been applied: say it before they
   /// leave the log, and at the end of an orderly stop. Nothing to do where all share one database.
   static result<void> make_durable(kv_store& kv, group_id group, log_index upto);
+  /// For the write whose `attempt` holds the lock of the entry's collection.
+  static rehearsed_write rehearse(kv_store& kv, const log_entry& entry, std::uint64_t attempt, const restored_size& chunk_max);
 
  private:
   state_machine(kv_store& kv, group_id group) : kv_(kv), group_(group), life_(kv.life()) {}
@@ -88,6 +94,10 @@ class state_machine {
   std::string window_key(const tenant_id& owner, log_index index) const;
   result<void> slide_window(transaction& tx, const tenant_id& owner, std::size_t forget_max);
   void keep_accounts(const std::vector<account_change>& written, bool of_readers);
+  // apply_staged_writes.cpp
+  /// Lets readers see the collection as it is now, until its staged write has ended.
+  void hold_present(const collection_record& of);
+  void release_holds(transaction& tx);
   // apply_damage.cpp
   result<write_outcome> apply_despite_damage(transaction& tx, const committed_entry& committed, const log_entry& entry);
   // apply_residence.cpp
@@ -111,6 +121,7 @@ class state_machine {
   log_index shared_applied_;  ///< what the shared database holds: ahead of `applied_` while the log is applied again
   group_totals totals_;
   residences residences_;
+  std::map<std::pair<tenant_id, collection_id>, std::shared_ptr<void>> holds_;
   std::unordered_map<std::string, std::shared_ptr<const collection_record>> collections_;  ///< cache by record key
   /// Of tenants whose reads it has counted lately, as the store has them: nobody else writes them while it lives.
   tenant_map<std::unique_ptr<tenant_record>> accounts_;

@@ -28,6 +28,7 @@ struct usage_counters {
   std::uint64_t bytes_in = 0;   ///< of requests' bodies
   std::uint64_t bytes_out = 0;  ///< of answers'
   model_usage models = {};
+  std::uint64_t total_cpu_us = 0;  ///< of all its work, on all nodes
   bool operator==(const usage_counters&) const = default;
 };
 

@@ -13,7 +13,7 @@ result<shard_writer*> state_machine::transaction::shard(const std::shared_ptr<co
     if (auto loaded = writer.load(); !loaded) return loaded.error();
     it = shards.emplace(key, std::move(writer)).first;
   }
-  it->second.begin(collection, time_ms, history.on() && !collection->aside() ? &history : nullptr);
+  it->second.begin(collection, time_ms, history.on() && !collection->aside() && !recorder ? &history : nullptr, recorder);
   places_.try_emplace(key, it->second.mark());
   return &it->second;
 }

@@ -14,7 +14,7 @@ namespace waggle {
 struct state_machine::transaction {
   using known_accounts = tenant_map<std::unique_ptr<tenant_record>>;
   /// `known` need not be read from the store.
-  transaction(const kv_store& kv, const known_accounts& known) : overlay(kv), history(overlay), known_(known) {}
+  transaction(const kv_store& kv, const known_accounts& known, const kv_snapshot* at = nullptr) : overlay(kv, at), history(overlay), known_(known) {}
 
   /// The writer of a shard; its counters are loaded on first use.
   result<shard_writer*> shard(const std::shared_ptr<const collection_record>& collection, shard_id id);
@@ -54,6 +54,7 @@ struct state_machine::transaction {
   std::set<std::string> quarantined;  ///< shards that got a record with lost vectors
   bool refused_for_damage = false;    ///< it ends the batch
   bool counted_reads = false;
+  change_recorder* recorder = nullptr;  ///< of a rehearsal, whose batch is never written
   bool has_task_step = false;  ///< it ends the batch, so that the steps of many collections are not in memory together
   std::optional<write_outcome> remember_instead;  ///< of the outcome of the entry that runs
   std::optional<residences> residences_before;  ///< where the batch changes them

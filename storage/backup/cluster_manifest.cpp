@@ -56,6 +56,7 @@ void write_saved_tenant(json_writer& w, const saved_tenant& t) {
   w.end_array().key("usage").begin_object().member("month", a.month).member("month_requests", a.month_requests);
   w.member("requests", a.requests).member("searches", a.searches).member("cpu_us", a.cpu_us);
   w.member("bytes_in", a.bytes_in).member("bytes_out", a.bytes_out);
+  if (a.total_cpu_us != 0) w.member("total_cpu_us", a.total_cpu_us);
   if (a.models.any())
     for (const auto& [name, value] : model_counters) w.member(name, a.models.*value);
   w.end_object().end_object();
@@ -85,6 +86,7 @@ result<saved_tenant> read_saved_tenant(json_value from) {
   a.requests = usage.number<std::uint64_t>("requests");
   a.searches = usage.number<std::uint64_t>("searches");
   a.cpu_us = usage.number<std::uint64_t>("cpu_us");
+  a.total_cpu_us = usage.number_or_none<std::uint64_t>("total_cpu_us").value_or(0);
   a.bytes_in = usage.number<std::uint64_t>("bytes_in");
   a.bytes_out = usage.number<std::uint64_t>("bytes_out");
   for (const auto& [name, value] : model_counters) a.models.*value = usage.number_or_none<std::uint64_t>(name).value_or(0);

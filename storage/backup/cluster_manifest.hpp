@@ -20,6 +20,7 @@ struct saved_account {
   std::uint64_t month_requests = 0;
   std::uint64_t requests = 0, searches = 0, cpu_us = 0, bytes_in = 0, bytes_out = 0;  ///< in all
   model_usage models = {};
+  std::uint64_t total_cpu_us = 0;
 };
 struct saved_collection {
   std::string name;

@@ -1,6 +1,7 @@
 #include "storage/backup/tenant_view.hpp"
 
 #include <algorithm>
+#include <thread>
 
 #include "base/text_out.hpp"
 #include "storage/apply/account.hpp"
@@ -85,6 +86,17 @@ result<tenant_view> tenant_view::take(const kv_store& kv, const tenant_context& 
   }
   view.sort();
   return view;
+}
+
+result<tenant_view> tenant_view::take_between_writes(const kv_store& kv, const tenant_context& who, std::int64_t now_ms) {
+  constexpr int tries_max = 1000;
+  constexpr std::chrono::milliseconds pause(10);
+  const auto writing = [](const viewed_collection& one) { return one.record.writing(); };
+  for (int tries = 1;; ++tries) {
+    auto view = take(kv, who, now_ms);
+    if (!view || tries == tries_max || std::ranges::none_of(view->collections(), writing)) return view;
+    std::this_thread::sleep_for(pause);
+  }
 }
 
 result<tenant_view> tenant_view::take_past(const kv_store& kv, const tenant_context& who, std::int64_t now_ms, std::uint64_t lsn) {

@@ -30,6 +30,8 @@ class tenant_view {
   /// A collection that can't be read is named. `now_ms`: points that have ended by then are not there. `at`: a snapshot of the tenant's
   /// database; null: it is taken now.
   static result<tenant_view> take(const kv_store& kv, const tenant_context& who, std::int64_t now_ms, std::shared_ptr<const kv_snapshot> at = nullptr);
+  /// The same at a moment when no staged write is half done, if there is one within ten seconds. It sleeps meanwhile.
+  static result<tenant_view> take_between_writes(const kv_store& kv, const tenant_context& who, std::int64_t now_ms);
 
   /// The same as it was at a position that the tenant's history reaches back to (`restore_points`); VALIDATION_ERROR when it does not.
   static result<tenant_view> take_past(const kv_store& kv, const tenant_context& who, std::int64_t now_ms, std::uint64_t lsn);

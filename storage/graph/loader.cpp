@@ -8,6 +8,7 @@
 #include "storage/apply/account.hpp"
 #include "storage/apply/graph_header.hpp"
 #include "storage/apply/records.hpp"
+#include "storage/apply/snapshot_task.hpp"
 #include "storage/graph/analyzers.hpp"
 #include "storage/kv/lost_vector_marks.hpp"
 
@@ -160,6 +161,7 @@ result<graph_version_ptr> load_graph(const kv_store& kv, const tenant_context& w
   if (!*id) return failure::internal("a tenant has a graph's stamp, but not its collection");
 
   const collection_id collection(tenant_keyspace::read_be64(**id));
+  if (const auto whole = check_not_restoring(kv, snapshot.get(), keys, collection); !whole) return whole.error();
   return read_graph_points(kv, snapshot.get(), keys, collection, (*account)->graph_stamp, fits);
 }
 

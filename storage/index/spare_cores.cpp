@@ -7,6 +7,8 @@
 #include <thread>
 #include <vector>
 
+#include "base/thread_cpu.hpp"
+
 namespace waggle {
 namespace {
 
@@ -52,12 +54,14 @@ void parallel_for(std::size_t count, std::size_t grain, const range_work& work) 
       next = count;
     }
   };
+  std::atomic<std::int64_t> helped_ns{0};
   std::vector<std::jthread> helpers;
   helpers.reserve(threads_max - 1);
   while (helpers.size() + 1 < threads_max && take_core(cores)) {
     try {
-      helpers.emplace_back([&serve, slot = helpers.size() + 1] {
+      helpers.emplace_back([&serve, &helped_ns, slot = helpers.size() + 1] {
         serve(slot);
+        helped_ns += thread_cpu_ns();
         --busy_cores;
       });
     } catch (const std::system_error&) {  // out of threads
@@ -67,6 +71,7 @@ void parallel_for(std::size_t count, std::size_t grain, const range_work& work) 
   }
   serve(0);
   helpers.clear();
+  helper_cpu_ns += helped_ns;
   for (const auto& error : thrown)
     if (error) std::rethrow_exception(error);
 }

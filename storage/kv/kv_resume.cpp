@@ -90,6 +90,8 @@ void kv_store::impl::give_back() {
 
 std::uint64_t kv_store::life() const { return impl_->life; }
 
+const std::shared_ptr<held_snapshots>& kv_store::held() const { return impl_->held; }
+
 bool kv_store::failed() const { return impl_->parts.watch->failed(); }
 
 result<void> kv_store::resume() {
@@ -100,6 +102,7 @@ result<void> kv_store::resume() {
   // it to sorted files, with an fsync of their own: what is visible afterwards is durable, whatever became of the log.
   const auto replayed = static_cast<std::size_t>(stats().memtable_bytes);
   if (auto probed = probe_disk(impl_->opts.directory, replayed + (1u << 20)); !probed) return probed;
+  impl_->held->clear();
   auto* tenants = impl_->tenants.get();
   if (tenants)
     if (auto taken = tenants->take_away(); !taken) return taken;
@@ -138,6 +141,18 @@ result<void> kv_store::rest() {
   // A flush that has no room would stop all writes.
   if (now.memtable_bytes < worth_it || now.disk_free_bytes < 2 * now.memtable_bytes) return {};
   return flush_memtables();
+}
+
+std::uint64_t kv_store::approximate_bytes(const tenant_id& owner) const {
+  const auto shared = impl_->look();
+  if (!shared) return 0;
+  const std::string begin(reinterpret_cast<const char*>(owner.bytes.data()), owner.bytes.size());
+  const auto end = begin + std::string(sizeof(collection_id), '\xff');
+  const rocksdb::Range range(to_slice(begin), to_slice(end));
+  rocksdb::SizeApproximationOptions how;
+  how.include_memtables = true;
+  std::uint64_t bytes = 0;
+  return shared->db->GetApproximateSizes(how, shared->of(kv_family::points), &range, 1, &bytes).ok() ? bytes : 0;
 }
 
 kv_stats kv_store::stats() const {

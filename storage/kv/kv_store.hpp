@@ -33,6 +33,7 @@
 namespace waggle {
 
 class damage_registry;
+class held_snapshots;
 class vector_source;
 class write_journal;
 
@@ -110,6 +111,8 @@ class kv_store {
   write_journal& journal();
   /// Of the whole node. Does not block.
   damage_registry& damage() const;
+  /// Those that readers of some keys use instead of the present.
+  const std::shared_ptr<held_snapshots>& held() const;
   /// For a caller that has found a record of the shared database damaged. Other failures are ignored. Does not block.
   void note_damage(const failure& why) const;
 
@@ -164,6 +167,8 @@ class kv_store {
   result<void> resume();
 
   kv_stats stats() const;
+  /// About what the tenant's points take in the shared database, its memtables included.
+  std::uint64_t approximate_bytes(const tenant_id& owner) const;
 
   // Databases of tenants. Without `tenants_root` these do nothing.
   bool has_tenant_databases() const;

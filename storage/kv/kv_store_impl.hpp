@@ -5,6 +5,7 @@
 #include <mutex>
 
 #include "storage/kv/erased_ranges.hpp"
+#include "storage/kv/held_snapshots.hpp"
 #include "storage/kv/rocks_database.hpp"
 #include "storage/kv/tenant_databases.hpp"
 #include "storage/kv/tenant_route.hpp"
@@ -29,6 +30,7 @@ struct kv_store::impl {
   rocks_database::shared_parts parts;
   std::unique_ptr<tenant_databases> tenants;  ///< none: all in one
   std::shared_ptr<tenant_values> values;      ///< none: they are as they were written
+  const std::shared_ptr<held_snapshots> held = std::make_shared<held_snapshots>();
   std::mutex resuming;                        ///< one resume() at a time
   std::atomic<std::uint64_t> life{1};
   std::atomic<std::uint64_t> written{0}, read{0};  ///< bytes and blocks until the last rest()

@@ -145,6 +145,7 @@ struct op_writer {
       for (const auto n : {line.searches, line.requests, line.cpu_us, line.bytes_in, line.bytes_out}) w.varint(n);
       if (version >= entry_version_with_models)
         for (const auto& counter : model_counters) w.varint(line.models.*counter.value);
+      if (version >= entry_version_with_work) w.varint(line.total_cpu_us);
     }
   }
   void operator()(const begin_report_op& op) {
@@ -201,6 +202,10 @@ struct op_writer {
   }
   void operator()(const document_op& op) { put_document(w, op); }
   void operator()(const replace_collection_op& op) { w.text(op.name); }
+  void operator()(const drop_replaced_op& op) {
+    w.text(op.parent);
+    put(w, op.kept);
+  }
   void operator()(const spread_op& op) { w.text(op.step); }
   void operator()(const shard_terms_op& op) { w.text(op.terms); }
 };
@@ -256,6 +261,7 @@ count_reads_op get_count_reads(byte_reader& r, std::uint8_t version) {
       for (auto* n : {&line.cpu_us, &line.bytes_in, &line.bytes_out}) *n = r.varint();
     if (version >= entry_version_with_models)
       for (const auto& counter : model_counters) line.models.*counter.value = r.varint();
+    if (version >= entry_version_with_work) line.total_cpu_us = r.varint();
     op.lines.push_back(line);
   }
   return op;
@@ -365,6 +371,7 @@ operation get_operation(byte_reader& r, std::uint8_t version) {
     case 40: return import_snapshot_op{std::string(r.text()), std::string(r.text()), get_strings(r), get_strings(r)};
     case 41: return get_document(r);
     case 42: return replace_collection_op{std::string(r.text())};
+    case 43: return drop_replaced_op{std::string(r.text()), get_strings(r)};
     default: r.fail(); return delete_collection_op{};
   }
 }
@@ -404,7 +411,7 @@ struct entry_body {
 result<entry_body> body_of(std::string_view bytes) {
   byte_reader head(bytes);
   const auto version = head.fixed<std::uint8_t>();
-  if (version < entry_version_oldest || version > entry_version_with_embeddings) return corrupt("unknown version");
+  if (version < entry_version_oldest || version > entry_version_with_work) return corrupt("unknown version");
   const auto flags = head.fixed<std::uint8_t>();
   const auto size = head.fixed<std::uint32_t>();
   const auto crc = head.fixed<std::uint32_t>();

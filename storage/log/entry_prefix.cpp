@@ -34,6 +34,7 @@ std::optional<std::uint8_t> decode_entry_prefix(byte_reader& in, log_entry& entr
     if (!entry.retention.by_time()) return std::nullopt;
     version = in.fixed<std::uint8_t>();
   }
+  if (version == entry_version_with_work) return version;
   if (version < entry_version_plain || version > entry_version_with_graph) return std::nullopt;
   return version;
 }

@@ -26,6 +26,8 @@ std::uint8_t oldest_version_for(const operation& op) {
       (place && place->name == graph_collection_name))
     return entry_version_with_graph;
   const auto* reads = std::get_if<count_reads_op>(&op);
+  if (reads && std::ranges::any_of(reads->lines, [](const auto& line) { return line.total_cpu_us != 0; }))
+    return entry_version_with_work;
   if (reads &&
       std::any_of(reads->lines.begin(), reads->lines.end(), [](const auto& line) { return line.models.any(); }))
     return entry_version_with_models;

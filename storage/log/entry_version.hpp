@@ -10,6 +10,8 @@ namespace waggle {
 inline constexpr std::uint8_t entry_version_oldest = 1;  ///< that is still read
 inline constexpr std::uint8_t entry_version_plain = 4, entry_version_with_vectors = 5, entry_version_with_models = 6;
 inline constexpr std::uint8_t entry_version_with_graph = 7;
+/// 8 and 9 are prefixes, which may stand before this one too.
+inline constexpr std::uint8_t entry_version_with_work = 10;
 
 std::uint8_t oldest_version_for(const operation& op);
 

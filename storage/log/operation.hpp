@@ -77,6 +77,11 @@ struct copy_points_op {
   std::vector<std::string> ids;
   bool remove = false;
 };
+/// Follows the copy of a text's points, `kept`. If they have all arrived, deletes the rest of the text `parent`.
+struct drop_replaced_op {
+  std::string parent;
+  std::vector<std::string> kept;
+};
 /// Records of the node itself (who may come in, not data of a tenant): the entry's owner is nil and its collection 0, and
 /// it holds no other operations. With `if_version` the record is written only while it has that version; 0: while it
 /// does not exist.
@@ -202,7 +207,7 @@ struct operation : std::variant<create_collection_op, update_collection_op, dele
                                delete_unchanged_op, hold_backups_op, build_aside_op, take_place_op, set_encoding_op, carry_graph_op,
                                spread_op, shard_terms_op, snapshot_indexes_op, snapshot_task_op, delete_snapshot_op, trim_changes_op,
                                filter_write_op, change_vectors_op, commit_graph_op, precondition_op, import_snapshot_op, document_op,
-                               replace_collection_op> {
+                               replace_collection_op, drop_replaced_op> {
   using variant::variant;
 };
 
@@ -213,7 +218,8 @@ bool holds_one_of(const operation& op) {
 /// It is done where the points are.
 inline bool is_about_points(const operation& op) {
   return holds_one_of<upsert_points_op, replace_text_op, delete_points_op, update_point_op, patch_payloads_op, copy_points_op, set_expiry_op,
-                   create_snapshot_op, restore_snapshot_op, snapshot_indexes_op, delete_snapshot_op, trim_changes_op, filter_write_op, document_op>(op);
+                   create_snapshot_op, restore_snapshot_op, snapshot_indexes_op, delete_snapshot_op, trim_changes_op, filter_write_op, document_op,
+                   drop_replaced_op>(op);
 }
 
 struct shard_ops {

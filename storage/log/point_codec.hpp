@@ -88,16 +88,21 @@ inline void put_filter_write(byte_writer& w, const filter_write_op& op) {
   for (const auto& id : op.ids) w.text(id);
   w.varint(op.only_versions.size());
   for (const auto seq : op.only_versions) w.varint(seq.value);
+  if (op.what != filter_write_op::action::stage_payloads) return;
+  w.varint(op.payloads.size());
+  for (const auto& payload : op.payloads) w.text(payload);
 }
 inline filter_write_op get_filter_write(byte_reader& r) {
   filter_write_op op;
   op.what = static_cast<filter_write_op::action>(r.fixed<std::uint8_t>());
-  if (op.what > filter_write_op::action::abort) r.fail();
+  if (op.what > filter_write_op::action::commit_changes) r.fail();
   op.attempt = r.fixed<std::uint64_t>();
   op.round = r.varint();
   op.patch = r.text();
   for (auto n = get_count(r); n > 0 && r.ok(); --n) op.ids.emplace_back(r.text());
   for (auto n = get_count(r); n > 0 && r.ok(); --n) op.only_versions.emplace_back(r.varint());
+  if (op.what != filter_write_op::action::stage_payloads) return op;
+  for (auto n = get_count(r); n > 0 && r.ok(); --n) op.payloads.emplace_back(r.text());
   return op;
 }
 }  // namespace waggle

@@ -18,6 +18,7 @@ struct count_reads_op {
     std::uint64_t bytes_in = 0;   ///< of bodies
     std::uint64_t bytes_out = 0;  ///< likewise
     model_usage models = {};
+    std::uint64_t total_cpu_us = 0;
   };
   std::vector<line> lines;
 };

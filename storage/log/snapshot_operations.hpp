@@ -52,13 +52,24 @@ struct snapshot_task_op {
   // Of a restore:
   std::int64_t created_ms = 0;         ///< of the snapshot that was measured
   std::int64_t as_of_ms = 0;           ///< points that have expired by then are left out
-  std::vector<restored_size> sizes{};  ///< by shard
+  std::vector<restored_size> sizes{};  ///< by shard. In a step, one that lowers its limits of points and bytes
 };
 
-/// A delete or patch that is too large for one entry (ADR 0069). `lock` goes to shard 0, the others to every shard.
-/// After the commit, steps of snapshot_task_op change the points.
+/// A write that is too large for one entry (ADR 0069, 0119). After its commit, steps of snapshot_task_op change the
+/// points.
 struct filter_write_op {
-  enum class action : std::uint8_t { lock, stage, commit, abort };
+  enum class action : std::uint8_t {
+    // Of a write by filter. `lock` goes to shard 0, the others to every shard.
+    lock,
+    stage,
+    commit,
+    abort,
+    stage_payloads,  ///< like `stage`, with a new payload for each id
+    // Of a rehearsed write, all in shard 0. It is aborted in the same way.
+    prepare,
+    stage_changes,   ///< `patch` is chunk number `round`; "" only renews the lock
+    commit_changes,  ///< `patch` is the summary of `round` chunks
+  };
   action what = action::abort;
   std::uint64_t attempt = 0;  ///< random; it owns the lock
   std::uint64_t round = 0;    ///< how often this attempt has staged before
@@ -66,8 +77,10 @@ struct filter_write_op {
   /// Points to stage, each once per attempt. A commit has a receipt instead, which its outcome lists as `created`.
   std::vector<std::string> ids{};
   std::vector<seq_no> only_versions{};
+  std::vector<std::string> payloads{};
 
-  bool may_lock() const { return what <= action::stage && round == 0; }
+  bool stages_matches() const { return what == action::stage || what == action::stage_payloads; }
+  bool may_lock() const { return (what == action::lock || stages_matches()) && round == 0; }
 };
 
 }  // namespace waggle

@@ -43,6 +43,8 @@ class PodSandbox:
 
     def _value(self, variable):
         match variable["valueFrom"]:
+            case {"fieldRef": {"fieldPath": path}} if path.startswith("metadata.labels["):
+                return self._pod["metadata"]["labels"].get(path.split("'")[1], "")
             case {"fieldRef": {"fieldPath": path}}:
                 return self._pod["metadata"][path.removeprefix("metadata.")]
             case {"secretKeyRef": {"name": name, "key": key} as reference}:

@@ -20,6 +20,7 @@ struct question {
   tenant_id who;
   std::string id;
   std::optional<std::string> value;  ///< to be written
+  std::vector<std::pair<std::string, std::optional<std::string>>> batch;  ///< of a staged write, instead
   std::string entry;
   log_entry decoded;
   std::uint64_t least = 0;  ///< what the answer has to see
@@ -51,6 +52,32 @@ void clients::begin_write(question& q, operation op) {
   e.parts.push_back({shard_id{}, {std::move(op)}});
 }
 
+void clients::begin_staged_write(question& q, bool deletes) {
+  const auto first = time_.between(0, ids - 1), count = time_.between(2, 4);
+  const auto name = to_string(q.who) + "/" + std::to_string(++values_) + ".";
+  upsert_points_op upsert;
+  delete_points_op erase;
+  for (std::int64_t i = 0; i < count; ++i) {
+    const auto id = "p" + std::to_string(1 + (first + i) % ids);
+    auto& p = upsert.points.emplace_back();
+    p.id = point_id::trusted(id, false);
+    p.vector = {1};
+    p.payload = name + std::to_string(i) + std::string(i + 1 < count, more_follows);
+    erase.ids.push_back(id);
+    q.batch.emplace_back(id, deletes ? std::nullopt : std::optional(p.payload));
+  }
+  begin_write(q, deletes ? operation(std::move(erase)) : operation(std::move(upsert)));
+}
+
+/// On a node, the requests that wait for the collection do this.
+void clients::finish_staged_writes() {
+  time_.after(500'000, [this] { finish_staged_writes(); });
+  for (const auto number : net_.numbers())
+    for (const auto& who : tenants_)
+      if (auto* one = net_.find(number); one->alive() && homes_.home_of(who) && one->status(*homes_.home_of(who)).leads)
+        one->later(0, [one, who, home = *homes_.home_of(who)] { one->finish_staged_write(home, who); });
+}
+
 void clients::create(std::size_t tenant, std::function<void()> done) {
   // The first tenant has one more, which is none of the others' business.
   if (tenant == 2 * tenants_.size()) return done();
@@ -72,6 +99,7 @@ void clients::create(std::size_t tenant, std::function<void()> done) {
 void clients::begin(const group_layout& layout, std::function<void()> done) {
   for (std::uint8_t n = 1; tenants_.size() < 3; ++n)
     if (homes_.home_of(tenant_number(n)) == layout.used[tenants_.size() % layout.used.size()]) tenants_.push_back(tenant_number(n));
+  finish_staged_writes();
   create(0, std::move(done));
 }
 
@@ -91,7 +119,9 @@ void clients::next() {
   auto q = make(tenants_[static_cast<std::size_t>(time_.between(0, static_cast<std::int64_t>(tenants_.size()) - 1))]);
   q->then = [this](const write_outcome*) { time_.after(time_.between(0, pause_us_max_), [this] { next(); }); };
   const auto dice = time_.between(0, 99);
-  if (dice < 50) {
+  if (dice >= 42 && dice < 52) {
+    begin_staged_write(*q, dice >= 49);
+  } else if (dice < 50) {
     q->value = to_string(q->who) + "/" + std::to_string(++values_);
     point p;
     p.id = point_id::trusted(q->id, false);
@@ -158,7 +188,7 @@ void clients::serve(member& by, const asked& q, std::uint64_t attempt, bool forw
   if (!home) return by.later(look_again_us, again);
   const auto& status = by.status(*home);
   const auto arrived_us = by.its_clock().steady_us();
-  if (q->what == question::kind::old_read && !status.leads && status.fresh_us > 0) {
+  if (q->what == question::kind::old_read && !status.leads && !status.elsewhere && status.fresh_us > 0 && by.shows(q->who)) {
     const auto least = log_.seen_by(q->who, by.its_clock().moment_of(status.fresh_us));
     return answer(q, attempt, [this, q, least, copy = by.shown(q->who)] {
       log_.read(q->who, least, copy, q->id, false);
@@ -168,12 +198,14 @@ void clients::serve(member& by, const asked& q, std::uint64_t attempt, bool forw
   }
   // Some writes begin on a member that does not lead, and are passed on by its replica.
   const bool writes = q->what == question::kind::write || q->what == question::kind::trespass;
-  const bool here = status.leads || (writes && !forwarded && time_.chance(30));
+  const bool here = status.leads || (writes && !forwarded && !status.elsewhere && time_.chance(30));
   if (here && writes) {
-    propose what{q->decoded.owner, std::make_shared<std::string>(encode_entry(q->decoded)), q->value.has_value()};
-    return by.part(*home).take(what, [this, q, attempt](result<write_outcome> outcome) {
+    const auto reply = [this, q, attempt](result<write_outcome> outcome) {
       answer(q, attempt, [this, q, outcome = std::move(outcome)] { return take_outcome(*q, outcome); });
-    });
+    };
+    if (!q->batch.empty()) return write_in_stages(by.stager(*home, q->who), q->decoded, true, time_.number(), reply);
+    propose what{q->decoded.owner, std::make_shared<std::string>(encode_entry(q->decoded)), q->value.has_value()};
+    return by.part(*home).take(what, reply);
   }
   if (here) return serve_read(by, q, attempt, arrived_us);
   const std::uint64_t leader = status.leader;
@@ -187,7 +219,7 @@ void clients::serve_read(member& by, const asked& q, std::uint64_t attempt, std:
   const auto home = homes_.home_of(q->who);
   if (!home) return serve(by, q, attempt, false);
   const auto& status = by.status(*home);
-  if (status.may_answer(arrived_us, by.its_clock().steady_us()) || (with_ == mutant::no_fence && status.leads))
+  if (by.shows(q->who) && (status.may_answer(arrived_us, by.its_clock().steady_us()) || (with_ == mutant::no_fence && status.leads)))
     return answer(q, attempt, [this, q, copy = by.shown(q->who)] {
       log_.read(q->who, q->least, copy, q->id, true);
       end(*q, copy.at);
@@ -217,7 +249,12 @@ bool clients::take_outcome(question& q, const result<write_outcome>& outcome) {
   if (outcome->code == ec::not_ready) return false;  // the tenant has left that group
   if (q.what == question::kind::trespass && outcome->code == ec::ok) throw violation("a tenant has written to another one's collection");
   std::uint64_t change = 0;
-  if (outcome->code == ec::ok && !outcome->items.empty() && outcome->items.front().code == ec::ok) {
+  if (outcome->code == ec::ok && !q.batch.empty()) {
+    if (outcome->items.size() != q.batch.size()) throw violation("a staged write is answered in part");
+    for (std::size_t i = 0; i < q.batch.size(); ++i)
+      if (const auto& item = outcome->items[i]; item.code == ec::ok) log_.acknowledged(q.who, q.least, change = item.seq.value, q.batch[i].first, q.batch[i].second);
+    ++staged_;
+  } else if (outcome->code == ec::ok && !outcome->items.empty() && outcome->items.front().code == ec::ok) {
     change = outcome->items.front().seq.value;
     log_.acknowledged(q.who, q.least, change, q.id, q.value);
   }

@@ -24,6 +24,7 @@ class clients {
   const std::vector<tenant_id>& tenants() const { return tenants_; }
   std::int64_t operations() const { return done_; }
   std::int64_t unanswered() const { return unanswered_; }
+  std::int64_t staged() const { return staged_; }
   std::uint64_t history() const { return history_; }
   static constexpr std::uint64_t points_max = 7;  ///< a tenant's quota
 
@@ -33,6 +34,8 @@ class clients {
   asked make(const tenant_id& who);
   void create(std::size_t tenant, std::function<void()> done);
   void begin_write(question& q, operation op);
+  void begin_staged_write(question& q, bool deletes);
+  void finish_staged_writes();
   void ask(const asked& q);
   void serve(member& by, const asked& q, std::uint64_t attempt, bool forwarded);
   void serve_read(member& by, const asked& q, std::uint64_t attempt, std::int64_t arrived_us);
@@ -46,7 +49,7 @@ class clients {
   const control_plane& homes_;
   const mutant with_;
   std::vector<tenant_id> tenants_;
-  std::int64_t pause_us_max_ = 0, left_ = 0, done_ = 0, unanswered_ = 0;
+  std::int64_t pause_us_max_ = 0, left_ = 0, done_ = 0, unanswered_ = 0, staged_ = 0;
   int at_work_ = 0;
   std::uint64_t values_ = 0, history_ = 14695981039346656037u;
 };

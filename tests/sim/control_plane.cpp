@@ -40,6 +40,7 @@ bool control_plane::commit(tenant_move move) {
 /// Every node counts as reachable, so moves run into the failures that a node has not detected yet.
 cluster_view control_plane::view_of(const controller& one) const {
   cluster_view now{.self = one.node ? one.node->id() : 0, .steady_us = time_.now_us(), .move = running_move()};
+  now.hashed = layout_.count;
   now.all_moves = [this] {
     std::vector<tenant_move> all;
     all.reserve(moves_.size());

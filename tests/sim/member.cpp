@@ -5,6 +5,7 @@
 
 #include "base/checksum.hpp"
 #include "cluster/control/copied_state.hpp"
+#include "storage/apply/home_group.hpp"
 #include "storage/apply/keyspace.hpp"
 #include "storage/apply/records.hpp"
 #include "tests/support/raft_release_form.hpp"
@@ -40,6 +41,7 @@ void member::start() {
   accounts_ = std::make_unique<account_board>();
   services_.reset(new group_services{*kv_, clock_, disk_.directory(), *accounts_});
   services_->peers = this;
+  services_->take_records = options_.take_records;
   services_->place = {id_, options_.joins};
   if (options_.mixed) {
     services_->place.election_timeout_ms = static_cast<int>(time_.chance(35) ? time_.between(1'500, 3'000) : time_.between(300, 1'000));
@@ -47,7 +49,9 @@ void member::start() {
   }
   told_at_us_.clear();
   telling_ = 0;
+  rows_.clear();
   shown_.clear();
+  hidden_.clear();
   load_shards([](const tenant_id&) { return true; });
   for (auto& [group, its] : groups_) {
     its = {};
@@ -88,7 +92,7 @@ void member::load_shards(function_ref<bool(const tenant_id&)> wanted) {
 void member::load_shard(const tenant_id& owner) {
   ++loads_[owner];
   const auto keys = tenant_keyspace::of_verified_owner(owner);
-  auto& its = shown_[owner] = {};
+  auto& its = rows_[owner] = {};
   const auto [begin, end] = keys.range(shared_collection, shard_id{}, 'S');
   auto scanned = kv_->scan(kv_family::points, begin, end, [&](std::string_view k, std::string_view change) {
     const auto number = tenant_keyspace::read_be64(tenant_keyspace::rest(k));
@@ -106,6 +110,19 @@ void member::load_shard(const tenant_id& owner) {
     return true;
   });
   if (!scanned) throw violation("a store can't be read: " + scanned.error().log_text);
+  shown_[owner] = its;
+  hidden_.erase(owner);
+  if (task_of(owner) == task_kind::writing) hidden_.insert(owner);
+}
+
+void member::drop(group_id group) {
+  part(group).exchange_state([this, group] {
+    const auto is_at_home = [&](const tenant_id& who) { return home_group(who, layout_.count) == group; };
+    for (auto* shards : {&rows_, &shown_}) std::erase_if(*shards, [&](const auto& one) { return is_at_home(one.first); });
+    std::erase_if(hidden_, is_at_home);
+    accounts_->forget(is_at_home);
+    return drop_group(*kv_, disk_.directory(), group, layout_.count, is_at_home);
+  });
 }
 
 residences member::tenants_of(group_id group) const {
@@ -140,7 +157,7 @@ void member::later(std::int64_t us, std::function<void()> what) {
 // ---- what the replica asks of its surroundings --------------------------------------------------------------------------
 
 /// A crash may come before the work, or between it and the news of it.
-result<void> member::run(call work, call done) {
+result<void> member::run(job_kind /*kind*/, job work, call done) {
   const auto takes = disk_is_slow() ? time_.between(100'000, 900'000) : time_.chance(2) ? time_.between(1'000, 60'000) : time_.between(30, 1'500);
   later(takes, [this, work = std::move(work), done = std::move(done)] {
     work();
@@ -171,7 +188,13 @@ void member::tell(applied_batch& changes, call done) {
     auto& at_us = told_at_us_[owner];
     at_us = std::max(at_us, time_.now_us() + time_.between(1, time_.chance(20) ? 30'000 : 200));
     later(at_us - time_.now_us(), [this, one_done, loads = loads_[owner], news = std::make_shared<shard_delta>(std::move(delta))] {
-      if (loads == loads_[news->key.owner]) log_.applied(*news, shown_[news->key.owner]);
+      if (const auto& who = news->key.owner; loads == loads_[who]) {
+        log_.applied(*news, rows_[who]);
+        if (!news->unfinished || options_.shows_steps) {
+          shown_[who] = rows_[who];
+          hidden_.erase(who);
+        }
+      }
       one_done();
     });
   }

@@ -9,6 +9,7 @@
 #include "cluster/control/tenant_move.hpp"
 #include "consensus_checks.hpp"
 #include "disk.hpp"
+#include "storage/apply/staged_writer.hpp"
 #include "truth.hpp"
 
 namespace waggle::sim {
@@ -40,6 +41,8 @@ struct member_options {
   bool disk_lies = false;
   bool mixed = false;  ///< each start draws an election timeout, and whether to answer as release 0.1.0 does
   raft_safeguard without = raft_safeguard::none;
+  bool shows_steps = false;
+  std::function<void(const std::vector<record_change>&)> take_records = [](const auto&) {};
 };
 
 class member final : private replica_world, private peer_network {
@@ -68,6 +71,14 @@ class member final : private replica_world, private peer_network {
   replica& part(group_id group) { return *groups_.at(group).part; }
   const node_clock& its_clock() const { return clock_; }
   const shown_shard& shown(const tenant_id& who) const;
+  /// False while its shard, loaded during a staged write, waits for the last step.
+  bool shows(const tenant_id& who) const { return !hidden_.contains(who); }
+  staging_host stager(group_id group, const tenant_id& who);
+  std::optional<task_kind> task_of(const tenant_id& who) const;
+  /// If it leads: ends what another node may have left.
+  void finish_staged_write(group_id group, const tenant_id& who);
+  /// The group has gone on without it.
+  void drop(group_id group);
   account_board& accounts() { return *accounts_; }
   /// Nothing is on its way to a shard.
   bool told_all() const { return telling_ == 0; }
@@ -77,7 +88,7 @@ class member final : private replica_world, private peer_network {
   std::string digest() const;
 
  private:
-  result<void> run(call work, call done) override;
+  result<void> run(job_kind kind, job work, call done) override;
   void after(std::chrono::microseconds pause, call done) override;
   std::function<void(call)> way_back() override;
   void tell(applied_batch& changes, call done) override;
@@ -130,7 +141,8 @@ class member final : private replica_world, private peer_network {
   std::unique_ptr<kv_store> kv_;
   std::unique_ptr<account_board> accounts_;
   std::unique_ptr<group_services> services_;
-  std::map<tenant_id, shown_shard> shown_;
+  std::map<tenant_id, shown_shard> rows_, shown_;  ///< with and without the steps of an unfinished write
+  std::set<tenant_id> hidden_;
   std::map<group_id, group_part> groups_;
 };
 

@@ -18,6 +18,12 @@ void truth::learn(const tenant_id& who, std::uint64_t number, change what) {
     if (!(known->second == what)) throw violation("members disagree about change " + std::to_string(number) + " of '" + what.id + "'");
     return;
   }
+  const auto interrupts = [&](const change& first, const change& next) {
+    return first.value && first.value->ends_with(more_follows) && !next.value.value_or("").starts_with(first.value->substr(0, first.value->rfind('.') + 1));
+  };
+  const auto before = its.changes.find(number - 1), behind = its.changes.find(number + 1);
+  if ((before != its.changes.end() && interrupts(before->second, what)) || (behind != its.changes.end() && interrupts(what, behind->second)))
+    throw violation("a write was interrupted at change " + std::to_string(number));
   if (what.value && !its.values.insert(*what.value).second) throw violation("one write happened twice: " + *what.value);
   its.by_id[what.id].emplace(number, what.value);
 }
@@ -83,6 +89,8 @@ void truth::read(const tenant_id& who, std::uint64_t least, const shown_shard& f
   if (from.at < least)
     throw violation(std::string(strong ? "a read" : "a read of older data") + " shows change " + std::to_string(from.at) + ", but " + std::to_string(least) + " was answered before it was asked for");
   auto& its = tenants_[who];
+  if (const auto last = its.changes.find(from.at); last != its.changes.end() && last->second.value.value_or("").ends_with(more_follows))
+    throw violation("a read shows a part of a write, up to change " + std::to_string(from.at));
   std::optional<std::string> want;
   if (const auto changes = its.by_id.find(id); changes != its.by_id.end())
     if (const auto later = changes->second.upper_bound(from.at); later != changes->second.begin()) want = std::prev(later)->second;

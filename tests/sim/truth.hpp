@@ -15,6 +15,9 @@
 
 namespace waggle::sim {
 
+/// The values of one write differ behind their last '.', and all but the last one end with this.
+inline constexpr char more_follows = '+';
+
 /// What a member's shard shows to searches.
 struct shown_shard {
   std::uint64_t at = 0;  ///< number of the last change

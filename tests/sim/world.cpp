@@ -52,7 +52,7 @@ class world {
     recover();
     compare();
     return {clients_.operations(), clients_.unanswered(), faults_, control_.completed_moves(), time_.now_us() / 1000, clients_.history(),
-            net_.checks().keepalives()};
+            net_.checks().keepalives(), clients_.staged()};
   }
 
  private:
@@ -89,7 +89,7 @@ class world {
   member& add() {
     const auto number = ++last_number_;
     const bool joins = number != 1 && (options_.with != mutant::own_group || clients_.operations() == 0);
-    const member_options its{joins, options_.with == mutant::no_fsync, mixed_, safeguard_removed_by(options_.with)};
+    const member_options its{joins, options_.with == mutant::no_fsync, mixed_, safeguard_removed_by(options_.with), options_.with == mutant::shown_steps};
     members_.push_back(std::make_unique<member>(time_, net_, log_, layout_, number, root_ / std::to_string(number), its));
     return *members_.back();
   }
@@ -314,7 +314,8 @@ class world {
 
   bool has_everything(const member& m) const {
     const auto keeps_up = [&](group_id group) { return m.status(group).ready && m.status(group).applied == leader(group)->status(group).applied; };
-    return m.alive() && m.told_all() && std::ranges::all_of(layout_.used, keeps_up);
+    const auto has_task = [&](const tenant_id& who) { return m.task_of(who).has_value(); };
+    return m.alive() && m.told_all() && std::ranges::none_of(clients_.tenants(), has_task) && std::ranges::all_of(layout_.used, keeps_up);
   }
 
   void compare() {

@@ -19,12 +19,15 @@ enum class mutant : std::uint8_t {
   early_campaign,     ///< a node campaigns while it is still storing entries
   own_timeout_lease,  ///< a leader takes its own election timeout for that of its followers
   second_vote,        ///< the target of a leadership transfer gets a vote that was already cast
+  shown_steps,        ///< a shard shows each step of a staged write
+  no_zones,           ///< the controller knows no zones
 };
 
 struct run_options {
   std::uint64_t seed = 1;
   std::int64_t operations = 4000;
   mutant with = mutant::none;
+  bool zones = false;
   bool disks_fail = true;  ///< then the store's own threads have a say, and a run may end otherwise when it is repeated
 };
 
@@ -36,9 +39,11 @@ struct run_result {
   std::int64_t virtual_ms = 0;
   std::uint64_t history = 0;    ///< hash of all answers and their times
   std::int64_t keepalives = 0;  ///< that followers have answered
+  std::int64_t staged = 0;      ///< writes, acknowledged
 };
 
 /// Throws a violation.
 run_result run_world(const run_options& options);
+run_result run_zone_world(const run_options& options);
 
 }  // namespace waggle::sim

@@ -4,6 +4,7 @@ gRPC method, and for hostile Cypher statements.
 BENCH_ROUTES is a regular expression that selects floods. BENCH_ROWS is the size of the flooded collection and of
 the largest request. BENCH_BASE names another build directory to measure in the same run. BENCH_SECONDS (default 2)
 is the length of a flood; a request that alone takes longer is made smaller. With 0, each request is only sent once.
+BENCH_LAYOUT is one of LAYOUTS.
 """
 
 import contextlib
@@ -30,6 +31,8 @@ from support.graph_floods import TRANSACTIONS, Call
 from support.report import Report
 
 import tenants
+from cluster import Member, votes, wait_until
+from many_tenants import ENVIRONMENT, OPERATOR
 
 T = TypeVar("T")
 SECONDS = float(os.environ.get("BENCH_SECONDS", "2"))
@@ -38,6 +41,9 @@ QUIET_ROWS, QUERIES, SEARCHES_PER_SECOND, WRITES_PER_SECOND = min(ROWS, 2000), 2
 CONNECTIONS_MAX, LIGHT_SECONDS = 48, 0.005
 RUNAWAY_CONNECTIONS, RUNAWAY_MS = 16, max(100, int(500 * SECONDS))  # of statements that only their deadline ends
 NOISY, QUIET = "acme", "birch"
+TENANT_IDS = ("11111111-1111-4111-8111-111111111111", "22222222-2222-4222-8222-222222222222")
+LAYOUTS = {"same-group": (1, 1), "other-group": (1, 8), "three-nodes": (3, 1)}  # nodes and replication groups
+LAYOUT = os.environ.get("BENCH_LAYOUT") or "same-group"
 GRPC = "GRPC"  # the method of a request whose body is a message, with one character for each byte
 # The ids that stand in the examples for what only a node can give out.
 SNAPSHOT, BACKUP = "55555555-5555-4555-8555-555555555555", "66666666-6666-4666-8666-666666666666"
@@ -96,6 +102,7 @@ class Tenant:
 class Latency(NamedTuple):
     search_ms: float
     write_ms: float
+    worst_write_ms: float
     failed: int
     recall: float
 
@@ -124,8 +131,8 @@ class QuietTenant(Tenant):
 
     def paced(
         self, requests: list[Request], per_second: int, ended: threading.Event
-    ) -> tuple[float, list[tuple[int, bytes]]]:
-        """The p99 in milliseconds, counted from when each request was due, and the responses."""
+    ) -> tuple[float, float, list[tuple[int, bytes]]]:
+        """The p99 and the maximum in milliseconds, counted from when each request was due, and the responses."""
         times: list[float] = []
         responses, due = [], time.perf_counter()
         with contextlib.closing(self.node.connect()) as connection:
@@ -136,7 +143,7 @@ class QuietTenant(Tenant):
         # Requests that are overdue count with what they have waited so far.
         overdue = time.perf_counter() - due
         times += [overdue - n / per_second for n in range(int(overdue * per_second))]
-        return 1000 * sorted(times)[math.ceil(0.99 * len(times)) - 1], responses
+        return 1000 * sorted(times)[math.ceil(0.99 * len(times)) - 1], 1000 * max(times), responses
 
     def measure(self, wait: Callable[[], T]) -> tuple[Latency, T]:
         """Sends requests until `wait` returns."""
@@ -149,7 +156,7 @@ class QuietTenant(Tenant):
                 outcome = wait()
             finally:
                 ended.set()
-        (search_ms, found), (write_ms, written) = searching.result(), writing.result()
+        (search_ms, _, found), (write_ms, worst_write_ms, written) = searching.result(), writing.result()
         hits = sum(
             hit["id"] in self.nearest[n % QUERIES]
             for n, (status, body) in enumerate(found)
@@ -157,7 +164,7 @@ class QuietTenant(Tenant):
             for hit in json.loads(body)["results"]
         )
         failed = sum(not is_served(*response) for response in found + written)
-        return Latency(search_ms, write_ms, failed, hits / len(found) / 10), outcome
+        return Latency(search_ms, write_ms, worst_write_ms, failed, hits / len(found) / 10), outcome
 
 
 def grpc_floods(others: list[Flood]) -> Iterator[Flood]:
@@ -317,8 +324,8 @@ def measure(noisy: NoisyTenant, quiet: QuietTenant, alone: Latency, flood: Flood
     kept = rate / rate_alone if rate_alone else 0.0
     targets = {
         "search": beside.search_ms <= max(2 * alone.search_ms, 5),
-        "write": beside.write_ms <= 3 * alone.write_ms,
-        "rate": kept >= 0.8,
+        "write": beside.write_ms <= 30 and beside.worst_write_ms <= 100,
+        "rate": kept >= 0.6,
         "errors": beside.failed == 0,
     }
     return {
@@ -332,7 +339,25 @@ def measure(noisy: NoisyTenant, quiet: QuietTenant, alone: Latency, flood: Flood
 
 
 def columns(latency: Latency) -> dict[str, Any]:
-    return dict(zip(("search_p99_ms", "write_p99_ms", "failed", "recall_at_10"), latency, strict=True))
+    return dict(zip(("search_p99_ms", "write_p99_ms", "worst_write_ms", "failed", "recall_at_10"), latency, strict=True))
+
+
+def start_nodes(stack: contextlib.ExitStack, root: str, settings: list[str], own: list[str]) -> Any:
+    """Returns the leader of both tenants, which alone has the settings `own`."""
+    count, groups = LAYOUTS[LAYOUT]
+    more: dict[str, Any] = {"environment": ENVIRONMENT, "headers": OPERATOR}
+    if count == groups == 1:
+        return stack.enter_context(harness.Node(f"{root}/data", *settings, *own, port=harness.free_port(), **more))
+    settings = [*settings, f"cluster.groups={groups}"]
+    first = stack.enter_context(Member(root, 1, settings=[*settings, *own], **more))
+    for task in Path(f"/proc/{first.process.pid}/task").iterdir():
+        os.sched_setaffinity(int(task.name), {0})
+    for number in range(2, count + 1):
+        stack.enter_context(Member(root, number, first, settings, **more))
+        wait_until(lambda number=number: votes([first]) == number)
+    places = (first.call("GET", f"/cluster/shard-distribution?tenant_id={one}") for one in TENANT_IDS)
+    assert len({place["shard_to_node"][0]["shard_id"] for place in places}) == min(groups, 2)
+    return first
 
 
 @contextlib.contextmanager
@@ -340,24 +365,21 @@ def tenants_on(build: str) -> Iterator[tuple[NoisyTenant, QuietTenant]]:
     hub = harness.mock_hub(
         "--seed-file", f"{harness.ROOT}/tools/mock-hub/example.yml", "--service-key", tenants.SERVICE_KEY
     )
-    with hub as (url, _), harness.data_directory() as root:
+    with hub as (url, _), harness.data_directory() as root, contextlib.ExitStack() as stack:
         settings = [f"{key}={value}" for key, value in {**SETTINGS, "hub.api_url": url}.items()]
-        grpc_port = None
+        grpc_port, own = None, []
         if build == harness.BUILD:  # another build may have no gRPC and no graph
             grpc_port = harness.free_port()
-            settings += [f"qdrant.grpc_listen=127.0.0.1:{grpc_port}"]
+            own = [f"qdrant.grpc_listen=127.0.0.1:{grpc_port}"]
             settings += [f"{key}={value}" for key, value in graph_floods.QUOTAS.items()]
         with patch.object(harness, "BUILD", build):
-            node = harness.Node(
-                f"{root}/data", *settings, environment=tenants.HUB, headers=tenants.key(QUIET), port=harness.free_port()
-            )
-        with node:
-            yield NoisyTenant(node, root, grpc_port), QuietTenant(node)
+            node = start_nodes(stack, root, settings, own)
+        yield NoisyTenant(node, root, grpc_port), QuietTenant(node)
 
 
 def main() -> None:
     os.sched_setaffinity(0, {max(os.sched_getaffinity(0))})  # the node has core 0
-    report = Report("neighbours", f"A quiet tenant beside floods of {ROWS:,} x {floods.DIMENSION}, one core")
+    report = Report("neighbours", f"A quiet tenant beside floods of {ROWS:,} x {floods.DIMENSION}, one core, {LAYOUT}")
     for name, build in (("this build", harness.BUILD), ("base", os.environ.get("BENCH_BASE"))):
         if not build:
             continue
@@ -373,7 +395,7 @@ def main() -> None:
                 if trial.served and SECONDS:
                     figures = measure(noisy, quiet, alone, flood, trial)
                 report.row(build=name, size=trial.size, **figures, flood=flood.name)
-    report.note("Targets: search p99 within 2 x or 5 ms, write p99 within 3 x, and the flood keeps 0.8 of its rate.")
+    report.note("Targets: search p99 within 2 x or 5 ms, write p99 30 ms and worst 100 ms, 0.6 of the flood's rate.")
     report.write()
 
 

@@ -44,10 +44,10 @@ outcome<exit_code> show(command_context& context, const settings& node, const pe
   if (context.json()) {
     std::string text;
     json_writer(text).begin_object().member("data_dir", node.data_dir).member("node", card.member).member("address", address)
-        .member("shards", card.groups).end_object();
+        .member("shards", card.groups.count).end_object();
     context.io.out << text << '\n';
   } else {
-    context.io.out << "node " << card.member << " of a cluster with " << card.groups << " replication groups; start it:\n  waggled --data-dir " << node.data_dir
+    context.io.out << "node " << card.member << " of a cluster with " << card.groups.count << " replication groups; start it:\n  waggled --data-dir " << node.data_dir
                    << " --set cluster.listen=" << address << '\n';
   }
   return exit_code::ok;
@@ -81,7 +81,7 @@ outcome<exit_code> founding_commands::init(command_context& context) const {
   if (!directory) return directory.error();
   auto card = first_card();
   if (!card) return told(card.error());
-  card->groups = node.tenancy.isolation == "storage" ? 1 : node.cluster.groups;
+  card->groups = {node.tenancy.isolation == "storage" ? 1 : node.cluster.groups, true};
   if (auto kept = save_card(*directory, *card); !kept) return told(kept.error());
   return show(context, node, *card, node.cluster.host + ":" + std::to_string(node.cluster.port));
 }

@@ -5,7 +5,7 @@
 #include <iostream>
 #include <optional>
 
-#include "actors/runtime/blocking_pool.hpp"
+#include "actors/runtime/thread_pool.hpp"
 #include "actors/runtime/spare_memory.hpp"
 #include "base/log.hpp"
 #include "config/config.hpp"
@@ -193,7 +193,7 @@ int main(int argc, char** argv) {
     return 2;
   }
   // Threads that libraries start inherit its slices.
-  blocking_pool::rank_this_thread(blocking_pool::rank::of_requests);
+  rank_this_thread(thread_rank::normal);
   auto loaded = config::load(sources);
   if (!loaded) return report(loaded.error());
   if (a.check) {

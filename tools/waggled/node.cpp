@@ -15,6 +15,7 @@
 #include "cluster/control/bootstrap_protocol.hpp"
 #include "cluster/control/identity_copies.hpp"
 #include "cluster/control/node_secrets.hpp"
+#include "net/admin/costs.hpp"
 #include "net/admin/damage.hpp"
 #include "net/admin/services.hpp"
 #include "net/admin/upgrade.hpp"
@@ -243,19 +244,19 @@ result<void> node::start_actors() {
                                    "Background tasks that threw an exception, and supervised actors that failed", {"service"});
   options.on_task_failure = [&failures](const std::string& service) { failures.counter({service}).add(); };
   runtime_ = std::make_unique<runtime>(options);
-  // One build at a time on small machines: it is one core's work, and searches come first.
-  builds_ = std::make_unique<build_pool>(std::max<std::size_t>(1, config_.server.threads / 2), memory_);
+  builds_ = std::make_unique<build_pool>(*runtime_, memory_);
   services_.reset(new node_services{{*kv_, clock_, config_.data_dir, accounts_, config_.durability.group_commit_us,
                                      config_.backpressure.queue_hard_limit, config_.backpressure.retry_after_seconds},
                                     *runtime_, *builds_, index_});
   recall_ = std::make_unique<recall_sampler>(recall_sampler::parts{
       config_.collections.recall_target,
-      [rt = runtime_.get()](std::function<void()> what) { return rt->submit_to(pool_kind::long_work, std::move(what)).has_value(); },
+      [rt = runtime_.get()](std::function<void()> what) { return rt->submit(work_class::maintenance, {}, std::move(what)).has_value(); },
       [&cell = metrics_.histogram("waggle_recall_sample", "Recall of sampled searches",
                                   {.5, .8, .9, .95, .98, .99, .999, 1})](double recall) { cell.observe(recall); },
       runtime_->stop_flag()});
   services_->recall = recall_.get();
   services_->memory = memory_;
+  services_->always_bounds_entries = config_.durability.always_stages_writes;
   services_->request_ids = {static_cast<std::uint32_t>(config_.durability.request_ids_seconds), config_.durability.request_ids_bytes};
   if (config_.auth.enabled) known_.identities = std::make_unique<identity_book>(local_policy_of(config_));
   services_->idle_hibernate_seconds = config_.tenancy.idle_hibernate_seconds;
@@ -309,6 +310,7 @@ result<void> node::start_actors() {
                                                                  data_->usage->writer, state_.node_id, *data_->jobs, *data_->grants});
   tenant_metrics_ = std::make_unique<rest::tenant_metrics>(
       config_.metrics, [rt = runtime_.get()](const tenant_id& tenant) { return rt->spent(tenant); });
+  tenancy_->costs = std::make_unique<tenant_costs>(*services_, *tenant_metrics_);
   index_.resized = [counts = tenant_metrics_.get()](const tenant_id& tenant, std::int64_t by) { counts->memory_changed(tenant, by); };
   return {};
 }
@@ -366,6 +368,7 @@ rest::route_table node::routes() {
   table.add(rest::store_routes, {*tenancy_->reclaimer});
   table.add(rest::upgrade_routes, {*data_->upgrade});
   table.add(rest::damage_routes, {state_, *tenancy_->damage, cluster_->rpc.get()});
+  table.add(rest::cost_routes, {state_, roll, *tenancy_->costs, cluster_->rpc.get()});
   table.add(rest::replication_routes, {state_, door, metrics_});
   qdrant::add_routes(table, state_, {front_->collection_rates});
   table.add(qdrant::snapshot_file_routes, {tenancy_->backups ? &tenancy_->backups->snapshots : nullptr});

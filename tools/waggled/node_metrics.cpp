@@ -70,10 +70,22 @@ void node::register_metrics() {
       .sampled({}, [] { return number(log_lines_dropped()); });
   index_.built = [&cell = metrics_.histogram("waggle_index_build_seconds", "Segment build time",
                                              {.01, .03, .1, .3, 1, 3, 10, 30, 100, 300})](double s) { cell.observe(s); };
+  metrics_.family(metric_kind::counter, "waggle_staged_writes_total", "Large writes that this node has split into small log entries")
+      .sampled({}, [this] { return number(index_.staged_writes); });
   // the runtime
   auto& ready = metrics_.family(metric_kind::gauge, "waggle_actor_mailbox_depth", "Actors and jobs that are ready to run", {"kind"});
   ready.sampled({"ready"}, [this] { return static_cast<double>(runtime_->stats().queue_depth); });
-  ready.sampled({"long"}, [this] { return static_cast<double>(runtime_->stats().long_depth); });
+  ready.sampled({"long"}, [this] {
+    const auto now = runtime_->stats();
+    return static_cast<double>(now[work_class::query].waiting + now[work_class::bulk].waiting);
+  });
+  constexpr std::array<std::string_view, work_class_count> class_names{"log", "apply", "read", "query", "bulk", "maintenance", "build", "backup"};
+  auto& class_cpu = metrics_.family(metric_kind::counter, "waggle_class_cpu_seconds_total", "CPU time of a scheduling class", {"class"});
+  auto& class_jobs = metrics_.family(metric_kind::gauge, "waggle_class_waiting_jobs", "Jobs that wait in a scheduling class", {"class"});
+  for (std::size_t i = 0; i < class_names.size(); ++i) {
+    class_cpu.sampled({class_names[i]}, [this, i] { return static_cast<double>(runtime_->stats().classes[i].cpu_us) / 1e6; });
+    class_jobs.sampled({class_names[i]}, [this, i] { return static_cast<double>(runtime_->stats().classes[i].waiting); });
+  }
   metrics_.family(metric_kind::counter, "waggle_jobs_gathered_total", "Searches and other jobs that a busy worker ran as a batch")
       .sampled({}, [this] { return static_cast<double>(runtime_->stats().jobs_gathered); });
   register_door_metrics();
@@ -115,7 +127,7 @@ void node::register_cluster_metrics() {
     const auto view = cluster_->controller->places.view();
     return static_cast<double>(std::count_if(groups_->begin(), groups_->end(), [&](const auto& group) {
       if (!group.status->leads) return false;
-      const auto there = std::ranges::count_if(group.status->members(), [this](const auto& m) { return m.votes && cluster_->rpc->reaches(m.id); });
+      const auto there = std::ranges::count_if(group.status->members(), [this](const auto& m) { return m.has_joined() && cluster_->rpc->reaches(m.id); });
       return static_cast<std::size_t>(there) < view.wanted(group.id).size();
     }));
   });
@@ -192,6 +204,8 @@ void node::register_tenant_metrics() {
   const auto* counts = tenant_metrics_.get();
   list(counter, "waggle_tenant_cpu_seconds_total", "Worker time spent for a tenant", {"tenant_id"},
        [this, counts] { return counts->seconds(runtime_->totals(), &tenant_time::cpu_us); });
+  list(counter, "waggle_tenant_work_seconds_total", "CPU time of all work for a tenant, including applies, loads, builds and jobs", {"tenant_id"},
+       [this, counts] { return counts->seconds(runtime_->totals(), &tenant_time::total_cpu_us); });
   list(counter, "waggle_tenant_queue_seconds_total", "Time that a tenant's work waited for a worker", {"tenant_id"},
        [this, counts] { return counts->seconds(runtime_->totals(), &tenant_time::queued_us); });
   list(counter, "waggle_tenant_bytes_total", "Body bytes of a tenant's requests and responses", {"tenant_id", "direction"},
@@ -208,6 +222,8 @@ void node::register_tenant_metrics() {
        [this, counts] { return counts->storage(accounts_); });
   list(gauge, "waggle_tenant_memory_bytes", "Memory used by a tenant's points and indexes, including mapped segment files", {"tenant_id"},
        [counts] { return counts->memory(); });
+  list(gauge, "waggle_tenant_disk_bytes", "Disk space of a tenant's points and indexes on this node, at the previous scrape", {"tenant_id"},
+       [this] { return tenancy_->costs->disk_series(); });
   metrics_.family(gauge, "waggle_tenant_accounts_in_memory", "Recently active tenants whose accounts are loaded")
       .sampled({}, [this] { return static_cast<double>(accounts_.size()); });
   auto& states = metrics_.family(gauge, "waggle_tenants", "Known tenants, by state", {"state"});

@@ -43,7 +43,7 @@ result<peer_card> create_cluster(const settings& config, const std::filesystem::
   auto card = first_card();
   if (!card) return card;
   const bool one = std::filesystem::exists(directory / "kv") || config.tenancy.isolation == "storage";
-  card->groups = one ? 1 : config.cluster.groups;
+  card->groups = {one ? 1 : config.cluster.groups, true};
   if (auto kept = save_card(directory, *card); !kept) return kept.error();
   return card;
 }
@@ -165,7 +165,8 @@ result<void> node::hear_peers() {
                                       cluster_->forwarder->close();
                                       log_event(log_level::error, "cluster", "this node was removed from its cluster and no longer serves requests");
                                     },
-                                    [this, doubt_us] { cluster_->forwarder->set_doubt_us(doubt_us); }, *cluster_->warm, join_token_, handovers};
+                                    [this, doubt_us] { cluster_->forwarder->set_doubt_us(doubt_us); }, *cluster_->warm, join_token_, handovers,
+                                    config_.cluster.zone};
   auto drop = [this](group_id group) {
     const auto is_at_home = [this, group](const tenant_id& tenant) { return groups_->home_of(tenant).id == group; };
     auto how = [this, group, is_at_home] {
@@ -192,6 +193,7 @@ result<void> node::hear_peers() {
   cluster_->comparison.reset(new state_comparison({*runtime_, members, *data_->records, known_.comparisons, *cluster_->snapshots, *kv_, clock_,
                                           1'000'000 * config_.cluster.compare_after_seconds, metrics_}));
   cluster_->listener->answer_about_damage([this](std::uint64_t, const std::string&) { return tenancy_->damage->describe(); });
+  cluster_->listener->answer_about_costs([this](std::uint64_t, std::string question) { return tenancy_->costs->answer(std::move(question)); });
   cluster_->listener->answer_about_segments([this](std::uint64_t from, std::string question) {
     if (question[0] == scrubber::call) return tenancy_->scrubs->answer(std::move(question));
     return question[0] == vector_repair::call ? cluster_->repair->answer(std::move(question)) : cluster_->warm->answer(from, std::move(question));

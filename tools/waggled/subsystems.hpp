@@ -29,6 +29,7 @@
 #include "actors/tenancy/inactive_users.hpp"
 #include "actors/tenancy/scrubber.hpp"
 #include "actors/tenancy/tenant_census.hpp"
+#include "actors/tenancy/tenant_costs.hpp"
 #include "actors/tenancy/tenant_keeper.hpp"
 #include "actors/transfer/tenant_copies.hpp"
 #include "actors/transfer/tenant_migration.hpp"
@@ -124,6 +125,7 @@ struct tenancy_subsystem {
   std::unique_ptr<scrubber> scrubs;
   std::unique_ptr<history_upkeep> history;
   std::unique_ptr<rest::tenant_census> census;
+  std::unique_ptr<tenant_costs> costs;
   std::unique_ptr<hub_events> events;  ///< null without hub.enabled
   std::unique_ptr<tenant_migration> migration;
   std::unique_ptr<tenant_copies> copies;    ///< null in standalone mode

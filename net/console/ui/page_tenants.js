@@ -10,13 +10,19 @@ import { badge, button, card, emptyState, pageHeader, quotaBar, rowButton, table
 /** @import {Context} from "./pages.js" */
 
 const ROWS_MAX = 200;
+const NO_COST = { total_cpu_us: 0, memory_bytes: 0, disk_bytes: 0 };
 
-/** @type {Record<string, (tenant: Api.Tenant) => number>} */
+/** @typedef {Api.Tenant & Api.Cost} Row */
+
+/** @type {Record<string, (tenant: Row) => number>} */
 const ORDERS = {
   Storage: (tenant) => tenant.storage_used_bytes,
   "Share of quota": (tenant) => tenant.storage_used_bytes / (tenant.storage_quota_bytes ?? Infinity) || 0,
   Points: (tenant) => tenant.vectors,
   Collections: (tenant) => tenant.collections,
+  "CPU time": (tenant) => tenant.total_cpu_us,
+  Memory: (tenant) => tenant.memory_bytes,
+  Disk: (tenant) => tenant.disk_bytes,
 };
 
 /**
@@ -24,14 +30,15 @@ const ORDERS = {
  * @param {import("./api.js").Client} api
  */
 async function loadTenants(api) {
-  /** @type {Api.Tenant[]} */
+  /** @type {Row[]} */
   const all = [];
   /** @type {string | undefined} */
   let cursor;
   do {
-    /** @type {Api.Tenants} */
-    const page = await api.get("/cluster/tenants", { limit: 1000, cursor });
-    all.push(...page.tenants);
+    /** @type {[Api.Tenants, Api.Costs]} */
+    const [page, costs] = await Promise.all([api.get("/cluster/tenants", { limit: 1000, cursor }), api.get("/cluster/costs", { limit: 1000, cursor })]);
+    const costOf = new Map(costs.tenants.map((cost) => [cost.tenant_id, cost]));
+    all.push(...page.tenants.map((tenant) => ({ ...NO_COST, ...costOf.get(tenant.tenant_id), ...tenant })));
     cursor = page.next_cursor;
   } while (cursor);
   return all;
@@ -61,7 +68,7 @@ export function tenantsPage(context) {
   const order = select(Object.keys(ORDERS).map((name) => [name, name]));
   const controls = [find, field("Sort by", order)];
   const list = h("div");
-  /** @type {Api.Tenant[]} */
+  /** @type {Row[]} */
   let tenants = [];
 
   function showList() {
@@ -74,6 +81,9 @@ export function tenantsPage(context) {
       ["Collections", (tenant) => count(tenant.collections), "number"],
       ["Points", (tenant) => count(tenant.vectors), "number"],
       ["Storage", storage, "number"],
+      ["CPU time", (tenant) => `${count(Math.round(tenant.total_cpu_us / 1e6))} s`, "number"],
+      ["Memory", (tenant) => bytes(tenant.memory_bytes), "number"],
+      ["Disk", (tenant) => bytes(tenant.disk_bytes), "number"],
       ["Actions", (tenant) => tenantActions(context, tenant, view.refresh), "buttons"],
     ]);
     const rest = found.length > ROWS_MAX && h("footer", {}, `The largest ${ROWS_MAX} of ${plural(found.length, "tenant")}. Find the others by ID.`);
@@ -81,7 +91,7 @@ export function tenantsPage(context) {
   }
   for (const control of [find, order]) control.addEventListener("input", showList);
 
-  /** @param {Api.Tenant[]} loaded */
+  /** @param {Row[]} loaded */
   function render(loaded) {
     tenants = loaded;
     if (tenants.length === 0) return h("div", { class: "card" }, emptyState("tenants", "No tenants yet", "A tenant appears with its first write."));

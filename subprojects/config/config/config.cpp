@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <cassert>
 #include <stdexcept>
-#include <thread>
 #include <tuple>
 
+#include "base/available_cores.hpp"
 #include "config/bucket_settings.hpp"
 #include "config/cluster_backup_settings.hpp"
 #include "config/home_path.hpp"
@@ -235,7 +235,7 @@ settings config::settings() const {
   s.server.max_connections = size("server.max_connections");
   s.server.keepalive_seconds = whole("server.keepalive_seconds");
   s.server.threads = size("server.threads");
-  if (s.server.threads == 0) s.server.threads = std::max(1u, std::thread::hardware_concurrency());
+  if (s.server.threads == 0) s.server.threads = available_cores();
   s.server.console = flag("console.enabled");
   s.server.tls_enabled = flag("server.tls.enabled");
   s.server.tls_cert_path = text("server.tls.cert_path");
@@ -264,6 +264,7 @@ settings config::settings() const {
   s.collections.hnsw_ef_search = u32("collections.defaults.hnsw.ef_search");
   s.collections.recall_target = std::stof(text("search.recall_target"));
   s.durability.fsync = flag("durability.fsync");
+  s.durability.always_stages_writes = text("durability.stage_writes") == "always";
   s.durability.store_vectors_once = flag("durability.store_vectors_once");
   s.durability.request_ids_seconds = whole("durability.request_ids_seconds");
   s.durability.request_ids_bytes = size("durability.request_ids_mb") << 20;
@@ -288,6 +289,7 @@ settings config::settings() const {
   s.cluster.join_token_file = text("cluster.join_token_file");
   s.cluster.groups = static_cast<std::uint32_t>(size("cluster.groups"));
   s.cluster.replication_factor = size("cluster.replication_factor");
+  s.cluster.zone = text("cluster.zone");
   s.cluster.replace_after_seconds = whole("cluster.replace_after_seconds");
   s.cluster.handover_wait_seconds = whole("cluster.handover_wait_seconds");
   s.cluster.compare_after_seconds = whole("cluster.compare_after_seconds");

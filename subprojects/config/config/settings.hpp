@@ -49,6 +49,7 @@ struct durability_settings {
   bool fsync = true;
   int group_commit_us = 0;
   bool store_vectors_once = true;
+  bool always_stages_writes = false;
   int request_ids_seconds = 0;
   std::size_t request_ids_bytes = 0;
   int scrub_interval_seconds = 0;          ///< 0: only on request
@@ -117,6 +118,7 @@ struct cluster_settings {
   std::string advertise;    ///< host:port where the others reach it; "" = as it listens
   std::vector<std::string> peers;  ///< host:port of nodes to join
   std::string join_token_file;
+  std::string zone;  ///< "" = none
   std::uint32_t groups = 1;  ///< of a cluster that this node founds
   std::size_t replication_factor = 0;   ///< replicas of each group, if there are so many nodes
   std::int64_t replace_after_seconds = 0;  ///< a node that is silent for so long gets its replicas rebuilt elsewhere

@@ -10,11 +10,11 @@ namespace waggle {
 
 inline loaded_shard load_shard(kv_store& kv, shard_config config) {
   account_board accounts;
-  build_pool builds{1};
   index_figures index;
   runtime_options few;
   few.workers = 1;
   runtime rt(few);
+  build_pool builds(rt);
   node_services node{{kv, system_clock(), {}, accounts}, rt, builds, index};
   std::promise<loaded_shard> loaded;
   auto waiting = loaded.get_future();

@@ -7,6 +7,7 @@
 #include <thread>
 
 #include "actors/protocol/build_pool.hpp"
+#include "actors/runtime/runtime.hpp"
 
 using namespace waggle;
 
@@ -18,12 +19,19 @@ tenant_id tenant(std::size_t n) {
   return t;
 }
 
+runtime_options one_slot_and_three_spares() {
+  runtime_options options;
+  options.workers = options.spare_slots = 1;
+  return options;
+}
+
 /// Builds that note their names, and go on until they are cancelled.
 struct endless_builds {
   std::mutex lock;
   std::string begun;
   std::shared_ptr<memory_budget> memory = std::make_shared<memory_budget>(std::uint64_t{128} << 20);
-  build_pool pool{1, memory};
+  runtime rt{one_slot_and_three_spares()};
+  build_pool pool{rt, memory};
 
   std::stop_source submit(std::size_t owner, char name, std::uint64_t mebibytes = 0) {
     std::stop_source unwanted;
@@ -47,7 +55,6 @@ struct endless_builds {
 }  // namespace
 
 TEST_CASE("build pool: a tenant's builds wait for each other, and for those of others that came while it built") {
-  static_assert(build_pool::further_threads == 3);
   endless_builds builds;
   auto a = builds.submit(1, 'a');
   builds.submit(1, 'A');

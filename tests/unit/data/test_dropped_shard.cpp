@@ -32,11 +32,11 @@ TEST_CASE("shard: who searches a collection that goes sees it as it was") {
     REQUIRE(kv.has_value());
     const system_clock time;
     account_board accounts;
-    build_pool builds{1};
     index_figures index;
     runtime_options few;
     few.workers = 2;
     runtime rt(few);
+    build_pool builds(rt);
     node_services node{{**kv, time, directory, accounts}, rt, builds, index};
     auto group = spawn_replication_group(node, group_id{}, std::make_shared<group_status>());
     rt.adopt(group);

@@ -36,11 +36,11 @@ void with_collection(const waggle::clock& time,
     auto kv = kv_store::open(options);
     REQUIRE(kv.has_value());
     account_board accounts;
-    build_pool builds{1};
     index_figures index;
     runtime_options few;
     few.workers = 2;
     runtime rt(few);
+    build_pool builds(rt);
     node_services node{{**kv, time, directory, accounts}, rt, builds, index};
     node.memory = std::make_shared<memory_budget>(32 * one_mib);
     {

@@ -27,7 +27,8 @@ class stopping_node {
     runtime_options few;
     few.workers = 2;
     rt_ = std::make_unique<runtime>(few);
-    services_.reset(new node_services{{*kv_, time_, directory_, accounts_}, *rt_, builds_, index_});
+    builds_ = std::make_unique<build_pool>(*rt_);
+    services_.reset(new node_services{{*kv_, time_, directory_, accounts_}, *rt_, *builds_, index_});
     services_->write_queue_max = limits::write_queue_entries_all_max;
     group_ = spawn_replication_group(*services_, group_id{}, status_);
     rt_->adopt(group_);
@@ -35,6 +36,7 @@ class stopping_node {
   }
   ~stopping_node() {
     group_ = nullptr;
+    builds_.reset();
     rt_.reset();
     services_.reset();
     kv_.reset();
@@ -63,10 +65,10 @@ class stopping_node {
   const std::filesystem::path directory_ = std::filesystem::temp_directory_path() / ("waggle-group-" + new_uuid_v4());
   system_clock time_;
   std::unique_ptr<kv_store> kv_;
-  build_pool builds_{1};
   index_figures index_;
   account_board accounts_;
   std::unique_ptr<runtime> rt_;
+  std::unique_ptr<build_pool> builds_;
   std::unique_ptr<node_services> services_;
   std::shared_ptr<group_status> status_ = std::make_shared<group_status>();
   replication_group_actor group_;

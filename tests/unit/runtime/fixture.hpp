@@ -63,8 +63,8 @@ inline void burn(std::chrono::microseconds time) {
 inline waggle::runtime_options small(std::size_t workers) {
   waggle::runtime_options o;
   o.workers = workers;
-  o.blocking_threads = 2;
-  o.spare_threads = 0;  // so that one job can hold a pool
+  o.blocking_slots = 2;
+  o.spare_slots = 0;  // so that one job can hold a pool
   return o;
 }
 

@@ -36,16 +36,16 @@ TEST_CASE("blocking pool: values, results, void and exceptions come back on the 
 
 TEST_CASE("blocking pool: a full queue refuses; the worker stays free meanwhile") {
   auto options = small(1);
-  options.blocking_threads = 1;
-  options.blocking_queue_max = 3;
+  options.blocking_slots = 1;
+  options.jobs_per_tenant_max = 3;
   runtime rt(options);
   gate g;
-  REQUIRE(rt.submit_blocking([g = g.opened] { g.wait(); }).has_value());
-  REQUIRE(eventually([&] { return rt.stats().blocking_running == 1; }));
+  REQUIRE(rt.submit(work_class::read, {}, [g = g.opened] { g.wait(); }).has_value());
+  REQUIRE(eventually([&] { return rt.stats()[work_class::read].running == 1; }));
   std::atomic<int> ran{0};
-  for (int i = 0; i < 3; ++i) REQUIRE(rt.submit_blocking([&ran] { ++ran; }).has_value());
-  CHECK(rt.stats().blocking_depth == 3);
-  CHECK(rt.submit_blocking([&ran] { ++ran; }).error().code == ec::queue_full);
+  for (int i = 0; i < 3; ++i) REQUIRE(rt.submit(work_class::read, {}, [&ran] { ++ran; }).has_value());
+  CHECK(rt.stats()[work_class::read].waiting == 3);
+  CHECK(rt.submit(work_class::read, {}, [&ran] { ++ran; }).error().code == ec::queue_full);
   CHECK(on_worker(rt, 0, run_blocking(rt, [&ran] { ++ran; })).error().code == ec::queue_full);
   CHECK(*on_worker(rt, 0, run_job(rt, tenant(1), [] { return 5; })) == 5);
   g.open.set_value();
@@ -54,7 +54,7 @@ TEST_CASE("blocking pool: a full queue refuses; the worker stays free meanwhile"
 
 TEST_CASE("blocking pool: an exception of a bare function is counted, the thread lives") {
   runtime rt(small(1));
-  for (int i = 0; i < 5; ++i) REQUIRE(rt.submit_blocking([] { throw 1; }).has_value());
+  for (int i = 0; i < 5; ++i) REQUIRE(rt.submit(work_class::read, {}, [] { throw 1; }).has_value());
   CHECK(eventually([&] { return rt.stats().jobs_thrown == 5; }));
   CHECK(*on_worker(rt, 0, run_blocking(rt, [] { return 1; })) == 1);
 }

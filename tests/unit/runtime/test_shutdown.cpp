@@ -9,19 +9,19 @@ TEST_CASE("shutdown: an idle runtime stops, twice, and refuses afterwards") {
   CHECK(rt.stop().actors_left == 0);
   CHECK(rt.stop().actors_left == 0);
   CHECK(rt.submit(tenant(1), [] {}).error().code == ec::shutting_down);
-  CHECK(rt.submit_blocking([] {}).error().code == ec::shutting_down);
+  CHECK(rt.submit(work_class::read, {}, [] {}).error().code == ec::shutting_down);
 }
 
 TEST_CASE("shutdown: everyone who waits for a job, the pool or an actor is told") {
   auto options = small(2);
-  options.blocking_threads = 1;
+  options.blocking_slots = 1;
   auto rt = std::make_unique<runtime>(options);
   auto asked = std::make_shared<std::atomic<int>>(0);
   auto silent = rt->system().spawn(difficult, asked);
   rt->adopt(silent);
   std::promise<void> open;
   auto opened = open.get_future().share();
-  REQUIRE(rt->submit_blocking([opened] { opened.wait(); }).has_value());
+  REQUIRE(rt->submit(work_class::read, {}, [opened] { opened.wait(); }).has_value());
 
   std::atomic<int> waiting{0}, shut{0}, gone{0}, ran{0}, other{0};
   auto classify = [&](const auto& r) {
@@ -51,7 +51,7 @@ TEST_CASE("shutdown: everyone who waits for a job, the pool or an actor is told"
         },
         boost::asio::detached);
   }
-  REQUIRE(eventually([&] { return waiting == 2 * each && *asked == each && rt->stats().blocking_depth == each; }));
+  REQUIRE(eventually([&] { return waiting == 2 * each && *asked == each && rt->stats()[work_class::read].waiting == each; }));
   // Jobs: more than can run before stop begins.
   for (int i = 0; i < 300; ++i)
     boost::asio::co_spawn(
@@ -61,7 +61,7 @@ TEST_CASE("shutdown: everyone who waits for a job, the pool or an actor is told"
         },
         boost::asio::detached);
   std::thread opener([&] {
-    CHECK(eventually([&] { return rt->stats().blocking_depth == 0; }));  // stop has dropped the queue
+    CHECK(eventually([&] { return rt->stats()[work_class::read].waiting == 0; }));  // stop has dropped the queue
     open.set_value();
   });
   silent = nullptr;
@@ -112,7 +112,7 @@ TEST_CASE("shutdown: with load from every side") {
         for (int i = 0; go_on; ++i) {
           caf::anon_send(actors[static_cast<std::size_t>(i) % 8], spin{10});
           (void)rt->submit(tenant(static_cast<std::uint8_t>(t)), [] { burn(std::chrono::microseconds(10)); });
-          (void)rt->submit_blocking([] {});
+          (void)rt->submit(work_class::read, {}, [] {});
           if (i % 64 == 0) std::this_thread::sleep_for(std::chrono::milliseconds(1));
         }
       });

@@ -8,7 +8,9 @@ using namespace runtime_test;
 
 namespace {
 
-constexpr std::int64_t start_us = 1'000'000'000;
+enum class handler_place : std::uint8_t { session, run_queue, pool };
+
+constexpr std::size_t moderate_bytes = 20'000;
 
 template <class T>
 boost::asio::awaitable<T> as_handler(runtime& rt, std::size_t input_bytes, boost::asio::awaitable<T> handler) {
@@ -16,82 +18,39 @@ boost::asio::awaitable<T> as_handler(runtime& rt, std::size_t input_bytes, boost
   const handler_ticket ticket(rt, tenant(1), "search", input_bytes);
   auto running = ticket.run(std::move(handler));
   T value = co_await std::move(running);
-  CHECK((worker::current() == home && strand_tenant() == nullptr));
+  CHECK((worker::current() == home && running_strand() == nullptr));
   co_return value;
 }
 
-void add_neighbour(runtime& rt) { rt.handlers().record_request(tenant(2), 0, 1, waggle::system_clock().steady_us()); }
-
-void mark_busy(runtime& rt) {
-  add_neighbour(rt);
-  const auto slot = handler_history::slot_of(tenant(1), "search");
-  rt.handlers().record_request(tenant(1), slot, 1'000'000, waggle::system_clock().steady_us());
-}
+void add_neighbour(runtime& rt) { rt.activity().note(tenant(2), waggle::system_clock().steady_us()); }
 
 boost::asio::awaitable<handler_place> place_of_turn(int burn_ms) {
   burn(std::chrono::milliseconds(burn_ms));
-  if (strand_tenant() == nullptr) co_return handler_place::session;
+  if (running_strand() == nullptr) co_return handler_place::session;
   co_return worker::current() != nullptr ? handler_place::run_queue : handler_place::pool;
 }
 
 }  // namespace
 
-TEST_CASE("handler history: only a tenant that is busy beside others is queued, and only for a while") {
-  handler_history history;
-  for (int i = 0; i < 100; ++i) history.record_request(tenant(1), 1, 100, start_us);
-  CHECK((history.place(1, start_us) == handler_place::session));
-  auto now_us = start_us;
-  for (int i = 0; i < 1000; ++i, now_us += 100) {
-    history.record_request(tenant(1), 1, 100, now_us);
-    if (i % 100 == 0) history.record_request(tenant(2), 2, 500, now_us);
-  }
-  CHECK((history.place(1, now_us) == handler_place::run_queue));
-  CHECK((history.place(2, now_us) == handler_place::session));
-  history.record_turn(1, 100, now_us);
-  CHECK((history.place(1, now_us) == handler_place::run_queue));
-  history.record_turn(1, 5'000'000, now_us);
-  CHECK((history.place(1, now_us) == handler_place::pool));
-  CHECK((history.place(1, now_us + 61'000'000) == handler_place::session));
+TEST_CASE("request cost: the function and the size decide, and an unknown function is heavy") {
+  CHECK((cost_of_handler("search", 1000) == handler_cost::light));
+  CHECK((cost_of_handler("search", moderate_bytes) == handler_cost::moderate));
+  CHECK((cost_of_handler("search", 100'000) == handler_cost::heavy));
+  CHECK((cost_of_handler("search", large_input_bytes + 1) == handler_cost::huge));
+  CHECK((cost_of_handler("a new function", 0) == handler_cost::heavy));
 }
 
-TEST_CASE("handler history: bulk requests do not move small ones of the same function") {
-  handler_history history;
-  const auto slot = [](std::size_t bytes) { return handler_history::slot_of(tenant(1), "execute_cypher", bytes); };
-  history.record_turn(slot(500'000), 20'000, 1);
-  CHECK((history.place(slot(400'000), 2) == handler_place::pool));
-  CHECK((history.place(slot(100), 2) == handler_place::session));
-}
-
-TEST_CASE("handler history: a lone tenant whose requests only wait leaves the queue") {
-  handler_history history;
-  history.record_request(tenant(1), 1, 20'000, start_us);
-  history.record_turn(1, 50, start_us);
-  CHECK((history.place(1, start_us) == handler_place::session));
-}
-
-TEST_CASE("handler history: a stall is soon forgotten if the tenant has no neighbour") {
-  handler_history history;
-  for (int i = 0; i < 64; ++i) history.record_request(tenant(1), 1, 20'000, start_us);
-  CHECK((history.place(1, start_us) == handler_place::run_queue));
-  CHECK((history.place(1, start_us + 100'000) == handler_place::session));
-}
-
-TEST_CASE("handler history: a flood of trivial requests is queued, with or without a tenant") {
-  for (const auto& sender : {tenant(1), waggle::tenant_id{}}) {
-    handler_history history;
-    history.record_request(tenant(2), 2, 100, start_us);
-    auto now_us = start_us;
-    for (int i = 0; i < 1000; ++i, now_us += 40) history.record_request(sender, 1, 1, now_us);
-    CHECK((history.place(1, now_us) == handler_place::run_queue));
-    CHECK(history.is_shared(now_us) == !sender.is_nil());
-  }
-}
-
-TEST_CASE("handler history: a slow probe does not queue the next one") {
-  handler_history history;
-  history.record_request(tenant(2), 2, 100, start_us);
-  history.record_request({}, 1, 5'000'000, start_us);
-  CHECK((history.place(1, start_us) == handler_place::session));
+TEST_CASE("tenant activity: a node is shared for a minute after a second tenant has used it") {
+  constexpr std::int64_t start_us = 1'000'000'000;
+  tenant_activity activity;
+  activity.note(tenant(1), start_us);
+  activity.note({}, start_us);
+  activity.note(tenant(1), start_us);
+  CHECK_FALSE(activity.is_shared(start_us));
+  activity.note(tenant(2), start_us);
+  CHECK(activity.is_shared(start_us + 59'000'000));
+  activity.note(tenant(2), start_us + 59'000'000);
+  CHECK_FALSE(activity.is_shared(start_us + 61'000'000));
 }
 
 TEST_CASE("slice timer: it ticks beside a busy thread, unless it is unwanted") {
@@ -104,19 +63,21 @@ TEST_CASE("slice timer: it ticks beside a busy thread, unless it is unwanted") {
   CHECK(unwanted.ticks() == 0);
 }
 
-TEST_CASE("tenant strand: a costly handler moves to the run queue, then to the pool, and is not metered") {
+TEST_CASE("tenant strand: beside a neighbour a handler runs where its size says, and is charged but not metered") {
   runtime rt(small(1));
+  const auto place = [&rt](std::size_t bytes) { return on_worker(rt, 0, as_handler(rt, bytes, place_of_turn(30))); };
+  CHECK((place(100'000) == handler_place::session));
   add_neighbour(rt);
-  for (const auto expected : {handler_place::session, handler_place::run_queue, handler_place::pool}) {
-    const auto place = on_worker(rt, 0, as_handler(rt, 0, place_of_turn(30)));
-    CHECK((place == expected));
-  }
+  CHECK((place(0) == handler_place::session));
+  CHECK((place(moderate_bytes) == handler_place::run_queue));
+  CHECK((place(100'000) == handler_place::pool));
+  CHECK(eventually([&rt] { return rt.spent(tenant(1)).total_cpu_us >= 60'000; }));
   CHECK(rt.spent(tenant(1)).cpu_us == 0);
 }
 
 TEST_CASE("tenant strand: its coroutines never overlap, and can await actors, jobs and pools") {
   runtime rt(small(2));
-  mark_busy(rt);
+  add_neighbour(rt);
   auto adder = rt.system().spawn(counter);
   rt.adopt(adder);
   std::atomic<int> inside{0};
@@ -137,28 +98,16 @@ TEST_CASE("tenant strand: its coroutines never overlap, and can await actors, jo
     co_await run_lanes(8, lane);
     co_return std::exchange(steps, 0);
   };
-  CHECK(on_worker(rt, 0, as_handler(rt, 0, handler())) == 200);
+  CHECK(on_worker(rt, 0, as_handler(rt, moderate_bytes, handler())) == 200);
   CHECK(on_worker(rt, 1, as_handler(rt, large_input_bytes + 1, handler())) == 200);
 }
 
-TEST_CASE("tenant strand: a handler's blocking work does not take the blocking pool") {
+TEST_CASE("tenant strand: a heavy handler's blocking work stays in the bulk class") {
   runtime rt(small(1));
-  mark_busy(rt);
-  const auto count = [&rt] { return rt.stats().blocking_running; };
-  CHECK(*on_worker(rt, 0, as_handler(rt, 0, run_blocking(rt, count))) == 0);
+  add_neighbour(rt);
+  const auto count = [&rt] { return rt.stats()[work_class::read].running; };
+  CHECK(*on_worker(rt, 0, as_handler(rt, 100'000, run_blocking(rt, count))) == 0);
   CHECK(*on_worker(rt, 0, run_blocking(rt, count)) == 1);
-}
-
-TEST_CASE("tenant strand: a full tenant queue refuses neither actors' blocking work nor long work") {
-  auto options = small(1);
-  options.jobs_per_tenant_max = 0;
-  runtime rt(options);
-  mark_busy(rt);
-  const auto nothing = [] {};
-  const auto handler = [&]() -> boost::asio::awaitable<bool> {
-    co_return rt.submit_blocking(nothing).has_value() && rt.submit_to(pool_kind::long_work, nothing).has_value();
-  };
-  CHECK(on_worker(rt, 0, as_handler(rt, 0, handler())));
 }
 
 TEST_CASE("tenant strand: a coroutine that the handler has spawned outlives the request") {
@@ -167,7 +116,7 @@ TEST_CASE("tenant strand: a coroutine that the handler has spawned outlives the 
   const auto background = [&]() -> boost::asio::awaitable<void> {
     auto waiting = changed.wait([&released] { return released.load(); }, no_timeout);
     co_await std::move(waiting);
-    ended = strand_tenant() != nullptr && *strand_tenant() == tenant(1);
+    ended = running_strand() != nullptr && running_strand()->tenant == tenant(1);
   };
   const auto handler = [&]() -> boost::asio::awaitable<bool> {
     const auto executor = co_await boost::asio::this_coro::executor;
@@ -185,7 +134,7 @@ TEST_CASE("tenant strand: a handler that no queue takes still runs, and its exce
   auto options = small(1);
   options.jobs_per_tenant_max = 0;
   runtime rt(options);
-  mark_busy(rt);
+  add_neighbour(rt);
   const auto handler = []() -> boost::asio::awaitable<int> {
     co_await waggle::sleep_for(wait_time(1));
     throw std::runtime_error("bad");
@@ -193,7 +142,7 @@ TEST_CASE("tenant strand: a handler that no queue takes still runs, and its exce
   // Caught on the worker: ThreadSanitizer does not see the reference count of an exception that changes threads.
   const auto session = [&]() -> boost::asio::awaitable<std::string> {
     try {
-      auto handling = as_handler(rt, 0, handler());
+      auto handling = as_handler(rt, moderate_bytes, handler());
       co_await std::move(handling);
     } catch (const std::runtime_error& thrown) {
       co_return thrown.what();
@@ -220,7 +169,7 @@ TEST_CASE("tenant strand: a handler that still waits is destroyed with the other
 
 TEST_CASE("long jobs: a spare thread serves other tenants, but not the one that holds the pool") {
   auto options = small(1);
-  options.spare_threads = 1;
+  options.spare_slots = 1;
   std::atomic<int> started{0};
   runtime rt(options);
   std::promise<void> release;
@@ -228,9 +177,9 @@ TEST_CASE("long jobs: a spare thread serves other tenants, but not the one that 
     ++started;
     released.wait();
   };
-  for (int i = 0; i < 3; ++i) REQUIRE(rt.submit_long(tenant(1), hold).has_value());
+  for (int i = 0; i < 3; ++i) REQUIRE(rt.submit(work_class::query, tenant(1), hold).has_value());
   CHECK(eventually([&started] { return started > 0; }));
-  for (int i = 0; i < 5; ++i) CHECK(on_worker(rt, 0, run_long_job(rt, tenant(2), [] {})).has_value());
+  for (int i = 0; i < 5; ++i) CHECK(on_worker(rt, 0, run_in(rt, work_class::query, tenant(2), [] {})).has_value());
   CHECK(started.load() == 1);
   release.set_value();
   CHECK(eventually([&started] { return started == 3; }));

@@ -88,6 +88,8 @@ backup:
 {{- define "waggle.defaultConfig" -}}
 auth:
   enabled: true
+cluster:
+  zone: ${POD_TOPOLOGY_ZONE:-}
 logging:
   format: json
 hub:

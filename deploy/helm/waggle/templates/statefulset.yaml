@@ -66,6 +66,7 @@ securityContext:
           env:
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: POD_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
+            - {name: POD_TOPOLOGY_ZONE, valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}}
             {{- range $variable, $source := include "waggle.secretEnv" . | fromJson }}
             - name: {{ toJson $variable }}
               valueFrom:

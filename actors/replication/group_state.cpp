@@ -8,26 +8,12 @@
 
 #include "actors/protocol/collection_files.hpp"
 #include "actors/replication/replica.hpp"
+#include "actors/replication/work_charges.hpp"
 #include "actors/runtime/ask_actor.hpp"
 
 namespace waggle {
 namespace {
 constexpr int changes_deadline_ms = limits::ask_deadline_ms_max;
-
-void charge_owners(runtime& rt, const replica_world::shares& owners, std::int64_t ns) {
-  std::map<tenant_id, double> parts;
-  double all = 0;
-  for (const auto& [owner, part] : owners) {
-    parts[owner] += static_cast<double>(part);
-    all += static_cast<double>(part);
-  }
-  if (all == 0) return rt.internal_scheduler().charge_work({}, ns, false);
-  for (const auto& [owner, part] : parts) {
-    rt.internal_scheduler().charge_work(owner, static_cast<std::int64_t>(static_cast<double>(ns) * part / all), false);
-    // A follower has no requests to tell it that it has several tenants.
-    if (!is_annex(owner)) rt.activity().note(owner, system_clock().steady_us());
-  }
-}
 
 class group_state final : public replication_group_actor::base, private replica_world {
  public:
@@ -94,12 +80,13 @@ class group_state final : public replication_group_actor::base, private replica_
   }
 
   result<void> run(job_kind kind, job work, call done) override {
-    auto both = [self = replication_group_actor(this), &rt = node_.rt, work = std::move(work), done = std::make_shared<call>(std::move(done))] {
+    auto both = [self = replication_group_actor(this), &rt = node_.rt, kind, work = std::move(work), done = std::make_shared<call>(std::move(done))] {
       const auto began_ns = thread_cpu_ns();
       const auto owners = work();
       const auto ns = thread_cpu_ns() - began_ns;
       caf::anon_send(self, go_on{done});
       charge_owners(rt, owners, ns);
+      if (kind == job_kind::apply) charge_store_upkeep(rt, owners);
     };
     return node_.rt.submit(kind == job_kind::log ? work_class::log : work_class::apply, {}, std::move(both));
   }

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <utility>
 
+#include "actors/runtime/crowding.hpp"
 #include "actors/runtime/request_cost.hpp"
 #include "actors/runtime/runtime.hpp"
 #include "actors/runtime/tenant_strand.hpp"
@@ -19,9 +20,11 @@ class handler_ticket {
   /// work.
   handler_ticket(runtime& rt, const tenant_id& tenant, std::string_view function, std::size_t input_bytes)
       : rt_(rt), options_{tenant} {
-    if (!tenant.is_nil()) rt.activity().note(tenant, system_clock().steady_us());
+    const auto now_us = system_clock().steady_us();
+    rt.activity().note(tenant, now_us);
     const auto cost = cost_of_handler(function, input_bytes);
-    queued_ = cost == handler_cost::huge || (cost != handler_cost::light && rt.activity().is_shared());
+    queued_ = cost == handler_cost::huge ||
+              (rt.activity().is_shared(now_us) && (cost != handler_cost::light || crowds_worker(tenant, now_us)));
     options_.in_bulk = cost == handler_cost::huge || (cost == handler_cost::heavy && !tenant.is_nil());
   }
   handler_ticket(const handler_ticket&) = delete;

@@ -6,7 +6,7 @@ kv_lib = static_library('waggle_kv',
   custom_target(kwargs: core_unit, output: 'sharing.unity.cpp', input: [
     'damage_registry.cpp', 'file_parity.cpp', 'format_version.cpp', 'linked_files.cpp', 'reference_reader.cpp', 'value_reference.cpp', 'value_sharing.cpp']),
   custom_target(kwargs: core_unit, output: 'quarantine.unity.cpp', input: [
-    'lost_record_transfer.cpp', 'quarantined_records.cpp', 'store_damage.cpp', 'sync_mark.cpp']),
+    'lost_record_transfer.cpp', 'quarantined_records.cpp', 'store_damage.cpp', 'background_cpu.cpp', 'sync_mark.cpp']),
   custom_target(kwargs: core_unit, output: 'scrub.unity.cpp', input: ['store_scrub.cpp']),
   include_directories: root_inc, dependencies: [base_dep, seal_dep, rocksdb_dep])
 kv_dep = declare_dependency(link_with: kv_lib, dependencies: [base_dep, seal_dep, rocksdb_dep])

@@ -1,3 +1,4 @@
+#include "storage/kv/background_cpu.hpp"
 #include "storage/kv/rocks_database.hpp"
 
 #include <rocksdb/cache.h>
@@ -280,6 +281,7 @@ result<std::shared_ptr<rocks_database>> rocks_database::open(const kv_store::opt
   auto db_options = tune_database(opts, parts);
   db_options.env = opened->env.get();
   db_options.listeners.push_back(opened->gate.listener());
+  db_options.listeners.push_back(background_cpu_listener());
   gap_check gaps;  // asked only while DB::Open replays
   db_options.wal_filter = &gaps;
   // `meta` is RocksDB's default family: that one always exists and would otherwise lie idle. Names are on disk.

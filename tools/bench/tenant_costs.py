@@ -22,7 +22,7 @@ from many_tenants import ENVIRONMENT, OPERATOR
 
 ROWS = int(os.environ.get("BENCH_ROWS") or 100_000)
 DIMENSION, BATCH, QUERIES = 128, 1000, 20
-PAGE_ROWS, PAGE_DIMENSION = min(ROWS, 10_000), 1024
+PAGE_ROWS, PAGE_DIMENSION = min(ROWS // 10, 1000), 15_000
 IMPORTER = "11111111-1111-4111-8111-111111111111"
 
 
@@ -37,9 +37,9 @@ def hub_node() -> Iterator[Any]:
             yield node
 
 
-def bodies_of(vectors: Any) -> Iterator[str]:
-    for first in range(0, len(vectors), BATCH):
-        rows = enumerate(vectors[first : first + BATCH].tolist(), first)
+def bodies_of(vectors: Any, batch: int = BATCH) -> Iterator[str]:
+    for first in range(0, len(vectors), batch):
+        rows = enumerate(vectors[first : first + batch].tolist(), first)
         yield json.dumps({"points": [{"id": n, "vector": row, "payload": {"n": n}} for n, row in rows]})
 
 
@@ -72,7 +72,8 @@ def measure_import(vectors: Any, bodies: list[str], shared: bool) -> dict[str, f
 def measure_page() -> dict[str, float]:
     with hub_node() as node:
         node.call("POST", "/collections", {"name": "c", "dimension": PAGE_DIMENSION})
-        for body in bodies_of(numpy.random.default_rng(1).standard_normal((PAGE_ROWS, PAGE_DIMENSION)).round(6)):
+        vectors = numpy.random.default_rng(1).standard_normal((PAGE_ROWS, PAGE_DIMENSION)).round(6)
+        for body in bodies_of(vectors, 100):
             node.call("POST", "/collections/c/points", body)
         node.restart()
         node.call("GET", "/collections/c/vectors?limit=1")

@@ -75,6 +75,20 @@ TEST_CASE("tenant strand: beside a neighbour a handler runs where its size says,
   CHECK(rt.spent(tenant(1)).cpu_us == 0);
 }
 
+TEST_CASE("tenant strand: a tenant that fills a long round of the worker is queued for a second, and no other") {
+  runtime rt(small(1));
+  const auto rounds = [&]() -> boost::asio::awaitable<bool> {
+    const auto began_us = waggle::system_clock().steady_us();
+    for (int i = 0; i < 20; ++i) CHECK_FALSE(crowds_worker(tenant(i < 2 ? 2 : 1), began_us));
+    burn(std::chrono::milliseconds(2));
+    co_await waggle::sleep_for(std::chrono::milliseconds(1));
+    CHECK(crowds_worker(tenant(1), began_us));
+    CHECK_FALSE(crowds_worker(tenant(2), began_us));
+    co_return crowds_worker(tenant(1), waggle::system_clock().steady_us() + 1'000'000);
+  };
+  CHECK_FALSE(on_worker(rt, 0, rounds()));
+}
+
 TEST_CASE("tenant strand: its coroutines never overlap, and can await actors, jobs and pools") {
   runtime rt(small(2));
   add_neighbour(rt);

@@ -106,11 +106,12 @@ tenant_entries::reply<void> tenant_entries::carry(const collection_record& aside
 }
 
 tenant_entries::reply<void> tenant_entries::pour(archive_reader& reader, const collection_record* aside, work_watch watch) {
+  const auto owner = aside ? aside->owner : tenant_id{};  // GCC 12 miscompiles this inside co_await
   result<void> going;
   for (bool ended = false; !ended;) {
     if (watch.stopped()) co_return failure(ec::shutting_down);
     auto next = [&reader] { return reader.next(); };
-    auto part = co_await run_in(node_.rt, work_class::maintenance, aside ? aside->owner : tenant_id{}, std::move(next));
+    auto part = co_await run_in(node_.rt, work_class::maintenance, owner, std::move(next));
     if (!part && part.error().code == ec::queue_full) {
       co_await sleep_for(between_attempts);
       continue;

@@ -35,16 +35,10 @@ using codes = std::vector<ec>;  ///< by id
 
 /// Both are in one group: one entry.
 reply<codes> in_one_entry(context& c, transfer_wish& wish) {
-  const copy_points_op nothing{wish.from->record().id, shard_id{}, {}, wish.remove};
-  auto command = command_of(c, nothing);
-  for (const auto& item : wish.items) {
-    const auto points = wish.points_of(item);
-    if (!item.replaced.ids.empty()) command->ops.emplace_back(nothing);
-    std::ranges::copy(points, std::back_inserter(std::get<copy_points_op>(command->ops.back()).ids));
-    if (item.replaced.ids.empty()) continue;
-    command->ops.emplace_back(drop_replaced_op{item.id, {points.begin(), points.end()}});
-    command->ops.emplace_back(nothing);
-  }
+  operation copy = copy_points_op{wish.from->record().id, shard_id{}, wish.ids, wish.remove};
+  auto command = command_of(c, std::move(copy));
+  for (const auto& item : wish.items)
+    if (const auto points = wish.points_of(item); !item.replaced.ids.empty()) command->ops.emplace_back(drop_replaced_op{item.id, {points.begin(), points.end()}});
   command->planned_for = wish.target;
   command->source_shards = wish.from->record().config.shard_count;
   const auto done = co_await insert_points(c, wish.destination, std::move(command));

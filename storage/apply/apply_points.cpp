@@ -183,15 +183,16 @@ result<void> state_machine::runner::operator()(const copy_points_op& op) {
   if (tx_.recorder != nullptr && (*from)->counters().expiring != 0) return failure::internal("a copy may delete expired points of its source");
   auto to = shard();
   if (!to) return to.error();
-  for (const auto& id : op.ids)
-    if (auto kept = keep(copy_one(**from, **to, id, op.remove), id); !kept) return kept;
+  for (const auto& id : op.ids) {
+    const auto copied = copy_one(**from, **to, id, op.remove);
+    if (auto kept = keep(copied, id); !kept) return kept;
+    if (copied->code == ec::ok) copied_.insert(id);
+  }
   return {};
 }
 
 result<void> state_machine::runner::operator()(const drop_replaced_op& op) {
-  if (op.kept.size() > out_.items.size()) return refuse(ec::bad_request);
-  const auto copied = std::span(out_.items).last(op.kept.size());
-  if (std::ranges::any_of(copied, [](const item_outcome& item) { return item.code != ec::ok; })) return {};
+  if (!std::ranges::all_of(op.kept, [this](const std::string& id) { return copied_.contains(id); })) return {};
   auto writer = shard();
   if (!writer) return writer.error();
   return (*writer)->erase_text(op.parent, {op.kept.begin(), op.kept.end()}, out_);

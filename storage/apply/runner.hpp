@@ -1,6 +1,8 @@
 #pragma once
 // Runs the operations of one log entry inside an apply batch, one overload per operation. A refused item or entry is part
 // of the outcome; only the store's failures are errors. Private to storage/apply.
+#include <set>
+
 #include "storage/apply/snapshot_task.hpp"
 #include "storage/apply/spread.hpp"
 #include "storage/apply/transaction.hpp"
@@ -171,6 +173,7 @@ class state_machine::runner {
   shard_id shard_;                                       ///< the part's that runs
   tenant_record* tenant_ = nullptr;                      ///< the owner's
   write_outcome out_;
+  std::set<std::string_view> copied_;  ///< ids, in `entry_`, that its copies have written
   kept_history past_;  ///< the owner's
   result<void> kept_;      ///< whether what was could be read
   bool took_place_ = false;  ///< the entry's collection, which was aside: it takes no name from others

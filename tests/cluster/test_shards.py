@@ -19,7 +19,11 @@ def spread(world, tenants=8):
         world.users[f"t{i}"] = world.hub.user(f"t{i}")
         world.keys[f"t{i}"] = world.hub.key(world.users[f"t{i}"], "ADMIN")
     cluster.wait_until(lambda: len(cluster.shards()) == int(SHARDS) and len(set(cluster.shards().values())) == 3)
-    assert len({shard for user in world.users.values() for shard in cluster.shards(user)}) >= 3
+    while len({shard for user in world.users.values() for shard in cluster.shards(user)}) < 3:
+        assert len(world.users) < 100
+        name = f"t{len(world.users)}"
+        world.users[name] = world.hub.user(name)
+        world.keys[name] = world.hub.key(world.users[name], "ADMIN")
     return world.keys
 
 

@@ -14,6 +14,7 @@ from spread_collections import metric
 from test_comparison import lines
 from test_placement import Writers, ctl, on_two_of_three, replicas
 from test_tenants_together import FAST, insist
+from test_zones import hash_as_release_0_2
 from traces import found, leave
 
 # So many that each node leads some beside shard 0.
@@ -210,8 +211,10 @@ def test_one_that_is_cancelled_stays_and_the_replicas_go_back(company):
 
 
 def test_it_leaves_shard_0(company):
-    world = everywhere(company, **{"cluster.compare_after_seconds": "2"})
+    world = company(**SETTINGS, **{"cluster.compare_after_seconds": "2"})
     cluster = world.cluster
+    hash_as_release_0_2(cluster)
+    cluster.wait_until(lambda: leaders_rest(cluster))
     user = next(u for u in (world.hub.user(f"user{n}") for n in range(1000)) if home(cluster, u)[0] == "0")
     world.keys = {"first": world.hub.key(user, "ADMIN")}
     world.client("first").ok("POST", "/collections", {"name": "docs", "dimension": 2})

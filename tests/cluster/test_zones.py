@@ -1,8 +1,37 @@
 """Replicas lie in different zones, and group 0 has no tenants and at most five voters."""
 
+import json
+
 import pytest
 
 from test_placement import replicas
+
+
+def hash_as_release_0_2(cluster):
+    """Makes a cluster without data one that hashes tenants over all groups. Its `peer.json` is the only difference."""
+    for node in cluster.nodes:
+        node.stop()
+        file = node.data_dir / "_node" / "peer.json"
+        card = json.loads(file.read_text())
+        del card["skips_group_0"]
+        file.write_text(json.dumps(card))
+    for node in cluster.nodes:
+        node.start()
+    cluster.leader()
+
+
+def test_a_rebalance_empties_group_0_of_an_older_cluster(company):
+    world = company(**{"cluster.groups": 2})
+    cluster = world.cluster
+    hash_as_release_0_2(cluster)
+    cluster.wait_until(lambda: len(cluster.shards()) == 2)
+    user = next(u for u in (world.hub.user(f"t{n}") for n in range(100)) if "0" in cluster.shards(u))
+    client = world.client(world.hub.key(user, "ADMIN"))
+    client.ok("POST", "/collections", {"name": "docs", "dimension": 2})
+    client.ok("POST", "/collections/docs/points", {"points": [{"id": "a", "vector": [1, 0]}]})
+    cluster.rebalance()
+    assert set(cluster.shards(user)) == {"1"}
+    assert client.ok("GET", "/collections/docs/vectors/a")["vector"] == [1, 0]
 
 
 def test_group_0_has_no_tenants(company):

@@ -28,16 +28,18 @@ struct transfer_wish {
   bool remove = false;
   collection_id target = {};
   std::vector<transfer_item> items = {};
+  bool has_written = false;
 
   std::span<const std::string> points_of(const transfer_item& item) const { return std::span(ids).subspan(item.first, item.count); }
 };
 using codes = std::vector<ec>;  ///< by id
 
-/// Both are in one group: one entry.
-reply<codes> in_one_entry(context& c, transfer_wish& wish) {
-  operation copy = copy_points_op{wish.from->record().id, shard_id{}, wish.ids, wish.remove};
-  auto command = command_of(c, std::move(copy));
-  for (const auto& item : wish.items)
+reply<codes> in_one_write(context& c, const transfer_wish& wish, std::span<const transfer_item> items, std::string step) {
+  copy_points_op copy{wish.from->record().id, shard_id{}, {}, wish.remove};
+  for (const auto& item : items) std::ranges::copy(wish.points_of(item), std::back_inserter(copy.ids));
+  const auto count = copy.ids.size();
+  auto command = command_of(c, std::move(copy), step);
+  for (const auto& item : items)
     if (const auto points = wish.points_of(item); !item.replaced.ids.empty()) command->ops.emplace_back(drop_replaced_op{item.id, {points.begin(), points.end()}});
   command->planned_for = wish.target;
   command->source_shards = wish.from->record().config.shard_count;
@@ -45,6 +47,36 @@ reply<codes> in_one_entry(context& c, transfer_wish& wish) {
   if (!done) co_return done.error();
   codes all;
   for (const auto& item : done->items) all.push_back(item.code);
+  all.resize(count, ec::precondition_failed);
+  co_return all;
+}
+
+/// After a refusal the remaining points get its code. Any other failure leaves open whether the last entry was applied.
+result<codes> moved_in_part(const failure& why, const transfer_wish& wish, codes done) {
+  if (info(why.code).http_status < 500) {
+    done.resize(wish.ids.size(), why.code);
+    return done;
+  }
+  failure unconfirmed(ec::not_ready, "The move was interrupted, and some points have moved. Repeat it with the same request id");
+  unconfirmed.retry_after_seconds = 1;
+  return unconfirmed;
+}
+
+/// A move changes two collections, so it cannot be staged. It is atomic per id, and a long one takes several entries. The request alone
+/// decides where they end, because a retry has to find their outcomes.
+reply<codes> within_group(context& c, transfer_wish& wish) {
+  constexpr std::size_t moved_per_entry = 256;
+  const std::span<const transfer_item> items(wish.items);
+  if (!wish.remove || items.size() <= moved_per_entry) co_return co_await in_one_write(c, wish, items, "");
+  codes all;
+  for (std::size_t first = 0; first < items.size(); first += moved_per_entry) {
+    auto step = "move " + std::to_string(first);
+    const auto done = co_await in_one_write(c, wish, items.subspan(first, std::min(moved_per_entry, items.size() - first)), std::move(step));
+    if (!done && first == 0) co_return done.error();
+    if (!done) co_return moved_in_part(done.error(), wish, std::move(all));
+    all.insert(all.end(), done->begin(), done->end());
+    wish.has_written = true;
+  }
   co_return all;
 }
 
@@ -216,9 +248,9 @@ reply<codes> transfer(context& c, const std::string& source, const std::string& 
   // Apply cannot refuse a point that it would round: a replica that has lost the vector must reach the same outcome.
   const bool checks_here = remove && may_round((*from)->record().config.vectors, (*to)->record().config.vectors);
   const bool at_home = !(*from)->record().spread && !(*to)->record().spread && !checks_here && (!replaces || c.db.all_speak(format_gate::release_0_3));
-  auto work = at_home ? in_one_entry(c, wish) : step_by_step(c, wish);
+  auto work = at_home ? within_group(c, wish) : step_by_step(c, wish);
   auto done = co_await std::move(work);
-  if (at_home && !done && done.error().code == ec::not_ready) {
+  if (at_home && !wish.has_written && !done && done.error().code == ec::not_ready) {
     to = co_await c.db.open(c.scope, wish.destination, false);
     if (to && (*to)->record().spread) done = co_await step_by_step(c, wish);  // since just now
   }

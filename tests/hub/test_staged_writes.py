@@ -144,3 +144,19 @@ def test_a_graph_commit(start_world):
     world.node.restart()
     pairs = {"query": "MATCH (a:A)-[:TO]->(b:B) WHERE a.n = b.n RETURN count(*)"}
     assert world.client("acme").ok("POST", "/cypher", pairs)["rows"] == [[4000]]
+
+
+def test_a_long_move_takes_several_entries_and_happens_once(start_world):
+    world, client = shared(start_world, **{"quotas.defaults.vector_count": COUNT})
+    client.ok("POST", "/collections", {"name": "archive", "dimension": 2})
+    client.ok("POST", f"{DOCS}/points", points(1))
+    move = {"destination": "archive", "ids": [*map(str, range(COUNT - 1)), "absent"]}
+    once = {"X-Waggle-Request-Id": "once"}
+    entries = metric(world.service(), "waggle_log_entries_total")
+    first = client.ok("POST", f"{DOCS}/vectors/move", move, once)
+    assert metric(world.service(), "waggle_log_entries_total") - entries >= COUNT // 256
+    assert [row["status"] for row in first["results"]] == ["ok"] * (COUNT - 1) + ["missing_in_src"]
+    assert client.ok("POST", f"{DOCS}/vectors/move", move, once) == first
+    assert marks(client) == [1]
+    assert len(points_of(client, "archive")) == COUNT - 1
+    assert client.ok("GET", "/cluster/usage")["vectors"] == COUNT

@@ -1,5 +1,6 @@
 #include "actors/data/write_size.hpp"
 
+#include "base/limits.hpp"
 #include "storage/apply/records.hpp"
 #include "storage/apply/tenant_record.hpp"
 #include "storage/log/operation.hpp"
@@ -46,7 +47,8 @@ bool exceeds_one_entry(const std::vector<operation>& ops, function_ref<std::uint
   constexpr std::uint64_t unshared_bytes_max = std::uint64_t{16} << 20;
   write_measure measure;
   for (const auto& op : ops) std::visit(measure, op);
-  if (measure.all.points < 2) return false;
+  // What no entry could hold is refused as one: staging does not raise the limit of a write.
+  if (measure.all.points < 2 || measure.all.bytes > limits::log_entry_bytes_max) return false;
   if (measure.stored > 0) measure.all.bytes += measure.stored * point_bytes();
   return has_neighbours ? measure.all.beyond(shared_max) != holding{} : measure.all.bytes > unshared_bytes_max;
 }

@@ -14,7 +14,17 @@ std::uint64_t memory_of(const graph_version_ptr& version) { return version ? ver
 }  // namespace
 
 tenant_graph::tenant_graph(node_services& node, const tenant_context& who)
-    : node_(node), budget_(*node.memory), who_(who) {}
+    : node_(node), budget_(*node.memory), who_(who), resized_(node.index.resized) {}
+
+tenant_graph::~tenant_graph() {
+  charge_.resize(0);
+  report_memory();
+}
+
+void tenant_graph::report_memory() {
+  const auto bytes = static_cast<std::int64_t>(charge_.bytes());
+  if (const auto by = bytes - std::exchange(reported_bytes_, bytes); by != 0) resized_(owner(), by);
+}
 
 template <class Use>
 auto tenant_graph::observed(Use use) {
@@ -28,6 +38,7 @@ auto tenant_graph::observed(Use use) {
   auto answer = use(account.has_value(), garbage);
   const bool moved = chain_.head() != before;
   if (moved) charge_.resize(memory_of(chain_.head()));
+  report_memory();
   const bool replaced = moved && memory_of(before) > charge_.bytes() + memory_budget::small_bytes;
   guard.unlock();
   if (moved || !garbage.empty()) settled.notify();
@@ -128,6 +139,7 @@ bool tenant_graph::unload() {
     if (!chain_.committed() || chain_.fate_of_head() || writers.is_held()) return false;
     chain_.clear(garbage);
     charge_.resize(0);
+    report_memory();
   }
   plans.clear();
   return true;

@@ -2,6 +2,7 @@
 // What a loaded tenant keeps in memory of its property graph (ADR 0081). Owned by the tenant's actor, and shared with
 // the requests that use it. Any thread.
 #include <atomic>
+#include <functional>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -23,6 +24,7 @@ struct remembered_outcome;
 class tenant_graph {
  public:
   tenant_graph(node_services& node, const tenant_context& who);
+  ~tenant_graph();
 
   /// The version that the store has. Null if it is not in memory, or the tenant's account is not.
   graph_version_ptr committed();
@@ -65,10 +67,14 @@ class tenant_graph {
   /// Runs `use` under the lock, after the chain has seen the store's stamp. `use` is told whether it has.
   template <class Use>
   auto observed(Use use);
+  /// To the tenant's metrics. Under the lock.
+  void report_memory();
 
   node_services& node_;
   memory_budget& budget_;
   const tenant_context who_;
+  const std::function<void(const tenant_id&, std::int64_t)> resized_;
+  std::int64_t reported_bytes_ = 0;
   std::mutex lock_;
   version_chain chain_;
   memory_charge charge_{budget_, memory_use::indexes};

@@ -66,13 +66,6 @@ result<receipts_by_attempt> receipts_in(const write_outcome& done) {
   return all;
 }
 
-/// False if some shard has answered with what an earlier attempt did.
-bool is_commit_of(std::uint64_t attempt, const write_outcome& done) {
-  const auto all = receipts_in(done);
-  if (!all || !all->contains(attempt)) return false;
-  return all->at(attempt).size() == all->at(attempt).front().shard_count;
-}
-
 /// Reports the points behind the receipts of `done`, from the remembered outcomes of their staging.
 reply<void> replay_staging(match_round& write, const write_outcome& done) {
   const auto all = receipts_in(done);
@@ -180,6 +173,12 @@ reply<void> check_all_matches(match_round& write, match_queue& matches) {
 }
 
 }  // namespace
+
+bool is_commit_of(std::uint64_t attempt, const write_outcome& done) {
+  const auto all = receipts_in(done);
+  if (!all || !all->contains(attempt)) return false;
+  return all->at(attempt).size() == all->at(attempt).front().shard_count;
+}
 
 reply<write_outcome> abort_staging(write_run& run, std::uint64_t attempt) {
   constexpr std::int64_t abort_us_max = 2'000'000;

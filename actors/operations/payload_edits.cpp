@@ -69,15 +69,19 @@ reply<void> edit_payloads(write_run& run) {
     op.emplace().payload = chunks.contains(id) ? with_chunk_members(stored->payload, *payload) : std::move(*payload);
     return op;
   };
-  // Unkeyed: a retry may find other points, and editing a point twice changes nothing.
   if (matching) co_return co_await rewrite_matches(run, rewrite);
   auto finding = run.c.db.read_disk(run.c.scope, [&run] { return find_edited_points(run); });
   auto found = co_await std::move(finding);
   if (!found) co_return found.error();
   chunks = std::move(found->chunks);
-  rewrite.must_exist = true;
+  // The points of a retry may have been deleted since its first attempt.
+  const auto is_retry = co_await run.c.db.has_outcome(run.c.scope);
+  if (!is_retry) co_return is_retry.error();
+  rewrite.must_exist = !*is_retry;
   rewrite.kind = entry_kind::keyed;
-  co_return co_await rewrite_points(run, std::move(found->ids), rewrite);
+  const auto done = co_await rewrite_points(run, std::move(found->ids), rewrite);
+  if (!done || !*is_retry || run.has_committed()) co_return done;
+  co_return co_await mark_complete(run);
 }
 
 }  // namespace waggle::ops

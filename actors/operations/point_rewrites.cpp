@@ -1,16 +1,21 @@
 // The read-modify-write loop behind conditional writes, payload edits and the deletion of vectors by filter.
 #include <algorithm>
+#include <map>
 #include <numeric>
 #include <set>
 
 #include "actors/operations/conflict_backoff.hpp"
 #include "actors/operations/queries.hpp"
 #include "actors/operations/write_run.hpp"
+#include "base/uuid.hpp"
 #include "storage/apply/snapshot_task.hpp"
 #include "storage/format_gate.hpp"
 
 namespace waggle::ops {
 namespace {
+
+/// Of the entry that makes all changes of a request with an id. A retry that finds it writes nothing again.
+constexpr std::string_view whole_step = "rewrite";
 
 /// The ids that are still to be written, and the places at which the caller gave them.
 struct pending_rewrites {
@@ -62,6 +67,16 @@ result<void> collect_conflicts(const write_outcome& done, const rewrite_piece& w
   return {};
 }
 
+/// The outcome of `entry_kind::matches` is in the order of the shards, and may be that of an earlier attempt.
+void align_with_piece(write_outcome& done, const rewrite_piece& written, const pending_rewrites& pending) {
+  std::multimap<std::string_view, item_outcome> by_id;
+  for (std::size_t i = 0; i < done.ids.size() && i < done.items.size(); ++i) by_id.emplace(done.ids[i], done.items[i]);
+  done.items.assign(written.sources.size(), item_outcome{});
+  for (std::size_t i = 0; i < written.sources.size(); ++i)
+    if (const auto [first, end] = by_id.equal_range(pending.ids[written.sources[i]]); first != end)
+      done.items[i] = by_id.extract(first).mapped();
+}
+
 /// A write with a request id pays in an entry of its own instead, which a retry cannot repeat.
 void meter_piece(write_run& run, const rewrite_piece& piece, const pending_rewrites& pending) {
   if (!run.c.scope.request_key().empty()) return;
@@ -82,11 +97,12 @@ bool can_stage_payloads(const write_run& run, const point_rewrite& rewrite) {
   return rewrite.of_payloads && run.c.db.all_speak(format_gate::release_0_3);
 }
 
-/// Payload edits that no single write can hold, as a write by filter (ADR 0069). They are unkeyed, because editing a
-/// point twice changes nothing.
+/// Payload edits that no single write can hold, as a write by filter (ADR 0069).
 class payload_staging {
  public:
-  payload_staging(write_run& run, const point_rewrite& rewrite) : run_(run), rewrite_(rewrite) {}
+  /// `step`: under which the commit is remembered.
+  payload_staging(write_run& run, const point_rewrite& rewrite, std::string step)
+      : run_(run), rewrite_(rewrite), step_(std::move(step)) {}
 
   /// Stages `ids`, and then all of `matches`, if there are any. Returns the points that were changed meanwhile.
   reply<std::vector<std::string>> write(std::vector<std::string> ids, match_queue* matches) {
@@ -99,17 +115,20 @@ class payload_staging {
       if (done) done = co_await fill_matches(run_.c, *matches, unchecked);
     }
     if (done && round_ > 0) done = co_await send(filter_write_op::action::commit);
-    if (!done || round_ == 0) static_cast<void>(co_await abort_staging(run_, attempt_));
+    if (!done || !is_committed_) static_cast<void>(co_await abort_staging(run_, attempt_));
     if (!done) co_return done.error();
     co_return std::move(again_.ids);
   }
 
  private:
   reply<void> send(filter_write_op::action what) {
-    auto writing = run_.commit_one(filter_write_op{what, attempt_, round_}, entry_kind::unkeyed);
+    const bool commits = what == filter_write_op::action::commit;
+    const auto kind = commits ? entry_kind::matches : entry_kind::unkeyed;
+    auto writing = run_.commit_one(filter_write_op{what, attempt_, round_}, kind, step_);
     const auto done = co_await std::move(writing);
     if (!done) co_return done.error();
     if (auto refused = first_refusal(*done)) co_return *refused;
+    is_committed_ = commits && (run_.c.scope.request_key().empty() || is_commit_of(attempt_, *done));
     co_return result<void>();
   }
 
@@ -143,20 +162,15 @@ class payload_staging {
 
   write_run& run_;
   const point_rewrite& rewrite_;
+  const std::string step_;
   const std::uint64_t attempt_ = new_staging_attempt();
   std::uint64_t round_ = 0;
+  bool is_committed_ = false;  ///< by this attempt, in all shards
   pending_rewrites again_;
 };
 
-}  // namespace
-
-bool meets(const write_condition& condition, const std::string& id, const point* stored) {
-  if (stored == nullptr) return condition.inserts;
-  return condition.updates && (condition.accept.matches_all() ||
-                               condition.accept.matches(id, stored->payload, false, point_vectors(*stored)));
-}
-
-reply<void> rewrite_points(write_run& run, std::vector<std::string> ids, const point_rewrite& rewrite) {
+/// `are_all`: the request changes no other points.
+reply<void> rewrite_some(write_run& run, std::vector<std::string> ids, const point_rewrite& rewrite, bool are_all) {
   auto& c = run.c;
   pending_rewrites pending, again;
   pending.places.resize(ids.size());
@@ -184,9 +198,13 @@ reply<void> rewrite_points(write_run& run, std::vector<std::string> ids, const p
           c.db.read_disk(c.scope, [&] { return plan_piece(run, *reader, rewrite, pending, from, must_exist, most); });
       auto next = co_await std::move(planning);
       if (!next) co_return next.error();
+      const bool is_whole = std::exchange(are_all, false) && (stages || next->end == pending.ids.size());
+      const bool numbered = rewrite.kind == entry_kind::keyed;
+      const bool once = is_whole && !numbered && !c.scope.request_key().empty();
       if (stages && next->end < pending.ids.size()) {
         const std::set<std::string> distinct(pending.ids.begin(), pending.ids.end());
-        payload_staging staging(run, rewrite);
+        const auto own_step = once ? std::string(whole_step) : new_uuid_v4();  // which no retry finds
+        payload_staging staging(run, rewrite, numbered ? step_of(entries++) : own_step);
         auto writing = staging.write(std::vector(distinct.begin(), distinct.end()), nullptr);
         auto changed = co_await std::move(writing);
         if (!changed) co_return changed.error();
@@ -198,16 +216,30 @@ reply<void> rewrite_points(write_run& run, std::vector<std::string> ids, const p
       if (next->ops.empty()) continue;
       if (const auto paid = co_await run.pay_for_documents(next->ops); !paid) co_return paid;
       meter_piece(run, *next, pending);
-      const auto step = step_of(rewrite.kind == entry_kind::keyed ? entries++ : 0);
-      const auto done = co_await run.commit(std::move(next->ops), rewrite.kind, step);
+      const auto step = once ? std::string(whole_step) : step_of(numbered ? entries++ : 0);
+      const auto kind = once ? entry_kind::matches : rewrite.kind;
+      auto done = co_await run.commit(std::move(next->ops), kind, step);
       if (!done) co_return done.error();
       mark_piece_paid(run, *next, pending, *done);
-      if (auto refused = first_refusal(*done); refused && !rewrite.of_payloads) co_return *refused;
+      if (auto refused = first_refusal(*done); refused && (once || !rewrite.of_payloads)) co_return *refused;
+      if (once) align_with_piece(*done, *next, pending);
       if (auto fine = collect_conflicts(*done, *next, pending, again); !fine) co_return fine;
     }
     pending = std::exchange(again, {});
   }
   co_return result<void>();
+}
+
+}  // namespace
+
+bool meets(const write_condition& condition, const std::string& id, const point* stored) {
+  if (stored == nullptr) return condition.inserts;
+  return condition.updates && (condition.accept.matches_all() ||
+                               condition.accept.matches(id, stored->payload, false, point_vectors(*stored)));
+}
+
+reply<void> rewrite_points(write_run& run, std::vector<std::string> ids, const point_rewrite& rewrite) {
+  return rewrite_some(run, std::move(ids), rewrite, true);
 }
 
 reply<void> rewrite_matches(write_run& run, const point_rewrite& rewrite) {
@@ -219,16 +251,17 @@ reply<void> rewrite_matches(write_run& run, const point_rewrite& rewrite) {
   auto matches = co_await select_matches(run, unchecked, 0);
   if (!matches) co_return matches.error();
   if (can_stage_payloads(run, rewrite) && !matches->has_read_all()) {
-    payload_staging staging(run, rewrite);
+    payload_staging staging(run, rewrite, std::string(whole_step));
     auto writing = staging.write({}, &*matches);
     auto changed = co_await std::move(writing);
     if (!changed) co_return changed.error();
-    co_return co_await rewrite_points(run, std::move(*changed), rewrite);
+    co_return co_await rewrite_some(run, std::move(*changed), rewrite, false);
   }
-  while (!matches->empty()) {
+  for (bool is_first = true; !matches->empty(); is_first = false) {
     delete_points_op next;
     matches->take(next, rewrite.of_payloads);
-    if (const auto done = co_await rewrite_points(run, std::move(next.ids), rewrite); !done) co_return done;
+    const bool are_all = is_first && matches->empty() && matches->has_read_all();
+    if (const auto done = co_await rewrite_some(run, std::move(next.ids), rewrite, are_all); !done) co_return done;
     if (const auto filled = co_await fill_matches(run.c, *matches, unchecked); !filled) co_return filled;
   }
   co_return result<void>();

@@ -58,8 +58,15 @@ reply<void> resolve_documents(write_run& run) {
   co_return result<void>();
 }
 
-/// A conditional write pays for all its documents, because they are embedded before the condition is tested. Its
-/// entries have no request id, so an empty one after them marks the request as complete.
+/// It reads points to decide what it writes, so a retry would decide otherwise. An empty entry after its others marks
+/// the request as complete.
+bool needs_completion_mark(const write_run& run) {
+  const auto& request = run.request;
+  if (run.c.scope.request_key().empty() || request.is<point_deletion>() || request.is<payload_patch>()) return false;
+  return request.target.matching || !request.condition.always();
+}
+
+/// A conditional write pays for all its documents, because they are embedded before the condition is tested.
 reply<void> record_conditional_embeddings(write_run& run) {
   if (run.request.condition.always()) co_return result<void>();
   if (run.c.scope.request_key().empty()) {
@@ -67,11 +74,7 @@ reply<void> record_conditional_embeddings(write_run& run) {
     co_return result<void>();
   }
   const std::span<const operation> no_points;
-  if (const auto paid = co_await run.pay_for_documents(no_points); !paid) co_return paid;
-  auto recording = run.commit_one(delete_points_op{}, entry_kind::matches);  // the kind that may be empty
-  const auto done = co_await std::move(recording);
-  if (!done) co_return done.error();
-  co_return result<void>();
+  co_return co_await run.pay_for_documents(no_points);
 }
 
 reply<void> run_change(write_run& run) {
@@ -82,6 +85,23 @@ reply<void> run_change(write_run& run) {
   if (const auto* change = std::get_if<expiry_change>(&request.change)) return expire_listed(run, *change);
   if (!request.is<point_deletion>() && !request.is<payload_patch>()) return edit_payloads(run);
   return request.target.matching ? write_matches(run) : delete_listed(run);
+}
+
+reply<void> run_change_once(write_run& run) {
+  const bool marked = needs_completion_mark(run);
+  if (marked) {
+    const auto complete = co_await run.c.db.has_outcome(run.c.scope);
+    if (!complete) co_return complete.error();
+    if (*complete) co_return co_await mark_complete(run);  // which refuses another request with the same id
+  }
+  if (const auto done = co_await run_change(run); !done) co_return done;
+  if (!run.document_bytes.empty())
+    if (const auto recorded = co_await record_conditional_embeddings(run); !recorded) co_return recorded;
+  if (!marked) co_return result<void>();
+  const bool has_written = run.has_committed();
+  const auto done = co_await mark_complete(run);
+  // A 429 or 507 would say that nothing was written.
+  co_return has_written ? result<void>() : done;
 }
 
 /// In Qdrant's dialect, a plain upsert or a payload edit that finds nothing to write is operation 0.
@@ -116,9 +136,7 @@ reply<write_result> run_write(context& c, const std::string& collection, write_r
     if (const auto added = co_await add_chunk_ids(c, *run.reader, *matching); !added) co_return added.error();
   if (!request.documents.empty())
     if (const auto resolved = co_await resolve_documents(run); !resolved) co_return resolved.error();
-  if (const auto done = co_await run_change(run); !done) co_return done.error();
-  if (!run.document_bytes.empty())
-    if (const auto recorded = co_await record_conditional_embeddings(run); !recorded) co_return recorded.error();
+  if (const auto done = co_await run_change_once(run); !done) co_return done.error();
   if (has_operation_id(run)) run.out.operation_id = operation_id(c);
   co_return std::move(run.out);
 }

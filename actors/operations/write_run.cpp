@@ -108,6 +108,13 @@ reply<void> write_run::check_atomic() {
                                              "' commit separately; remove it and check each item's status");
 }
 
+reply<void> mark_complete(write_run& run) {
+  auto recording = run.commit_one(delete_points_op{}, entry_kind::matches);  // the kind that may be empty
+  const auto done = co_await std::move(recording);
+  if (!done) co_return done.error();
+  co_return result<void>();
+}
+
 failure atomic_refusal(std::size_t item, const std::string& reason) {
   return failure::validation("config.atomic",
                              "nothing was written, because item " + std::to_string(item) + " is invalid: " + reason);

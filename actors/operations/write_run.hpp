@@ -67,6 +67,8 @@ class write_run {
   bool has_committed_ = false, has_paid_ = false;
 };
 
+/// Logs an entry without items under the request id. CONFLICT if another request has used that id.
+reply<void> mark_complete(write_run& run);
 failure atomic_refusal(std::size_t item, const std::string& reason);
 
 // The changes. All but the first two need `run.reader`.
@@ -100,6 +102,8 @@ reply<void> rewrite_matches(write_run& run, const point_rewrite& rewrite);
 bool meets(const write_condition& condition, const std::string& id, const point* stored);
 
 std::uint64_t new_staging_attempt();
+/// False if some shard has answered with what an earlier attempt did.
+bool is_commit_of(std::uint64_t attempt, const write_outcome& done);
 /// Frees the shards that have not committed, also after the request's deadline. If it fails, their lock expires.
 reply<write_outcome> abort_staging(write_run& run, std::uint64_t attempt);
 

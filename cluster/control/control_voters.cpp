@@ -1,5 +1,6 @@
 #include "cluster/control/control_voters.hpp"
 
+#include <map>
 #include <tuple>
 
 namespace waggle {
@@ -15,12 +16,13 @@ class voter_choice {
   }
 
   control_effects next() const {
-    if (voters_.size() > control_voters_max) return change(change_member::act::stand_by, worst_voter());
+    const auto wanted = wanted_voters();
+    if (voters_.size() > wanted) return change(change_member::act::stand_by, worst_voter());
     if (standbys_.empty()) return {};
     const auto best = std::ranges::min(
         standbys_, {}, [this](std::uint64_t id) { return std::tuple(!is_pinned(id), voters_in_zone_of(id), id); });
     const auto worst = worst_voter();
-    const bool is_better = voters_.size() < control_voters_max || is_pinned(best) || is_leaving(worst) ||
+    const bool is_better = voters_.size() < wanted || is_pinned(best) || is_leaving(worst) ||
                            voters_in_zone_of(worst) > voters_in_zone_of(best) + 1;
     return is_better ? change(change_member::act::vote, best) : control_effects{};
   }
@@ -28,6 +30,25 @@ class voter_choice {
  private:
   static control_effects change(change_member::act what, std::uint64_t id) {
     return {effect::change_replica{group_id{}, what, id}};
+  }
+
+  /// Fewer than it could be, where that keeps a majority outside every zone: of the zones a, a, b, c, three vote.
+  std::size_t wanted_voters() const {
+    std::map<std::string, std::size_t> by_zone;
+    std::size_t without_zone = 0;
+    for (const auto& m : now_.control().members) {
+      if (!(m.votes || m.stands_by) || is_leaving(m.id)) continue;
+      const auto zone = now_.node(m.id).zone;
+      ++(zone.empty() ? without_zone : by_zone[zone]);
+    }
+    const auto may_vote = [&](std::size_t per_zone) {
+      auto all = without_zone;
+      for (const auto& [zone, nodes] : by_zone) all += std::min(nodes, per_zone);
+      return all;
+    };
+    const auto one_per_zone = may_vote(1);
+    const bool is_crowded = may_vote(control_voters_max) > one_per_zone && may_vote(2) < control_voters_max;
+    return is_crowded && one_per_zone >= 3 ? one_per_zone : control_voters_max;
   }
 
   bool is_leaving(std::uint64_t id) const {

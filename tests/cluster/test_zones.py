@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from test_placement import replicas
+from test_placement import ctl, replicas
 
 
 def hash_as_release_0_2(cluster):
@@ -15,6 +15,7 @@ def hash_as_release_0_2(cluster):
         card = json.loads(file.read_text())
         del card["skips_group_0"]
         file.write_text(json.dumps(card))
+        file.with_name("peer.json.copy").unlink()
     for node in cluster.nodes:
         node.start()
     cluster.leader()
@@ -69,6 +70,20 @@ def test_six_nodes_lose_a_zone(make_cluster):
     cluster.any().ok("POST", "/cluster/failover", {"replica_id": standby})
     assert cluster.leader() is cluster.nodes[int(standby) - 1]
     cluster.wait_until(lambda: len(voters()) == 5)
+    cluster.any().ok("POST", "/collections", {"name": "docs", "dimension": 2})
+    for node in cluster.nodes[:2]:
+        node.kill9()
+    point = {"points": [{"id": 1, "vector": [1, 1]}]}
+    cluster.wait_until(lambda: cluster.any().post("/collections/docs/points", point).status == 200)
+
+
+def test_four_nodes_lose_the_zone_that_has_two(make_cluster):
+    cluster = make_cluster(1, **{"cluster.groups": 1, "cluster.zone": "a"})
+    for zone in "abc":
+        cluster.settings["cluster.zone"] = zone
+        cluster.add(cluster.token())
+    cluster.wait_until(lambda: [node["zone"] for node in cluster.members() if node["voter"]] == ["a", "b", "c"])
+    assert ctl(cluster.nodes[0], "members").stdout.split()[8:10] == ["ZONE", "VOTER"]
     cluster.any().ok("POST", "/collections", {"name": "docs", "dimension": 2})
     for node in cluster.nodes[:2]:
         node.kill9()

@@ -221,7 +221,7 @@ class Tenants:
 
     @staticmethod
     def has(example):
-        of_hub = example.path.startswith(("/hub/", "/cluster/keys", "/cluster/usage", "/cluster/stats/self")) or example.is_("GET", "/cluster/tenants")
+        of_hub = example.path.startswith(("/hub/", "/cluster/keys", "/cluster/usage", "/cluster/costs", "/cluster/stats/self")) or example.is_("GET", "/cluster/tenants")
         return (of_hub or example.function == "tenant.set_owner") and not OwnTenants.has(example)
 
     def ready(self, example):

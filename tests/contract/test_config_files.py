@@ -109,3 +109,8 @@ def test_a_bad_credentials_file(check, tmp_path, text, reason):
 def test_vectorizers_switch_turns_mcp_off(file_node):
     node = file_node("compat: {vectorizer_config: true}\napi: {mcp: {enabled: false, port: 1}}\n")
     assert node.client().post("/mcp", {"jsonrpc": "2.0", "id": 1, "method": "ping"}).status == 404
+
+
+@pytest.mark.parametrize("setting", [b"zone=x\xff", b"zone=a b", b"zone=" + b"a" * 64, b"node_id=\xff"])
+def test_what_would_spoil_the_member_record(check, setting):
+    assert f"cluster.{setting.split(b'=')[0].decode()}" in check("", "--set", b"cluster." + setting, code=78)

@@ -72,7 +72,7 @@ def test_a_large_body_is_read_beside_the_workers(node, client, path, body):
     before = cpu_ns(node)
     assert client.post(path, body, headers={"Content-Type": "application/json"}).status == 200
     spent = cpu_ns(node) - before
-    assert spent["long-job"] > spent["worker"], spent
+    assert spent["bulk"] > spent["worker"], spent
 
 
 @pytest.mark.parametrize("path, body", [

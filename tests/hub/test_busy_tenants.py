@@ -34,23 +34,23 @@ def filled(world):
     return world
 
 
-def test_large_requests_and_responses_go_through_the_handler_pool(filled):
-    def handler_cpu_ns():
+def test_large_requests_and_responses_go_through_the_bulk_pool(filled):
+    def bulk_cpu_ns():
         threads = pathlib.Path(f"/proc/{filled.node.process.pid}/task").iterdir()
         return sum(
             int((t / "schedstat").read_text().split()[0])
             for t in threads
-            if (t / "comm").read_text().startswith("handler")
+            if (t / "comm").read_text().startswith("bulk")
         )
 
-    acme, before = filled.client("acme"), handler_cpu_ns()
+    acme, before = filled.client("acme"), bulk_cpu_ns()
     assert acme.ok("PUT", "/collections/docs/points", points("acme", 100, 2000))["inserted"] == 2000
     page = "/collections/docs/vectors?limit=500"
     packed = acme.get(page, headers={"Accept-Encoding": "gzip"})
     assert packed.headers.get_all("Content-Encoding") == ["gzip"]
     assert packed.headers.get_all("Vary") == ["Accept-Encoding"]
     assert json.loads(gzip.decompress(packed.body)) == acme.ok("GET", page)
-    assert handler_cpu_ns() > before
+    assert bulk_cpu_ns() > before
 
 
 def test_a_tool_on_the_pool_still_streams_its_progress(filled):

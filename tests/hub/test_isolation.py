@@ -233,7 +233,7 @@ def test_two_tenants_use_one_name(world):
 def history(client, between):
     """The answers to fixed requests, byte for byte but for times."""
     # An operation's id is its time, and the bytes that went out count the digits of durations.
-    times = r'"(created_at|updated_at|last_updated|at|start_time|end_time|uptime_seconds|cpu_us|operation_id|bytes_out)":("[^"]*"|\w+)'
+    times = r'"(created_at|updated_at|last_updated|at|start_time|end_time|uptime_seconds|cpu_us|total_cpu_us|operation_id|bytes_out)":("[^"]*"|\w+)'
     told = []
 
     def ask(method, path, body=None, status=200):

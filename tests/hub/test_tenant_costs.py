@@ -35,3 +35,10 @@ def test_the_list_is_the_operators_and_has_pages(world):
     assert first["nodes_missing"] == []
     assert {first["next_cursor"], *costs(world, f"?cursor={first['next_cursor']}")} == set(world.users.values())
     assert world.service().get("/cluster/costs?cursor=x").code == "VALIDATION_ERROR"
+
+
+def test_a_graph_counts_as_memory(world):
+    world.client("acme").ok("POST", "/cypher", {"query": "UNWIND range(1, 5000) AS n CREATE (:A {n: n})"})
+    assert costs(world)[world.users["acme"]]["memory_bytes"] > 100_000
+    world.client("acme").ok("POST", "/cypher", {"query": "MATCH (a:A) RETURN count(a)"})
+    assert scrape(world)["waggle_tenant_memory_bytes", world.users["acme"]] > 100_000

@@ -213,7 +213,7 @@ def test_an_idle_tenant_is_forgotten_and_comes_back_exactly(start_world):
         time.sleep(.5)
     after = client.get("/hub/usage/statistics")
     assert after.headers["X-Storage-Used"] == put.headers["X-Storage-Used"] == str(before["total_storage"])
-    grew = {"api_requests", "cpu_us", "bytes_in", "bytes_out"}
+    grew = {"api_requests", "cpu_us", "total_cpu_us", "bytes_in", "bytes_out"}
     counted = after.json()["stats"]
     assert {k: v for k, v in counted.items() if k not in grew} == {k: v for k, v in before.items() if k not in grew}
     assert counted["api_requests"] == 4

@@ -120,7 +120,7 @@ class Recorder:
         """Without what asking for it has used."""
         response = self.admin.get("/hub/usage/statistics")
         stats = response.json()["stats"]
-        used = {k: v - self.own_usage[k] for k, v in stats.items() if isinstance(v, int) and k != "cpu_us"}
+        used = {k: v - self.own_usage[k] for k, v in stats.items() if isinstance(v, int) and not k.endswith("cpu_us")}
         self.own_usage.update(api_requests=1, bytes_out=len(response.body))
         return used
 

@@ -6,6 +6,7 @@ BENCH_ROWS is the larger size. BENCH_BASE names another build directory to measu
 import contextlib
 import json
 import os
+import re
 import time
 import urllib.parse
 from collections.abc import Callable
@@ -136,7 +137,9 @@ def measure(rows: int) -> tuple[dict[str, float], float]:
             return float(node.cpu_seconds() - before)
 
         cpu = {"import": cpu_of(work.load)}
-        cpu["import, without builds"] = cpu["import"] - sum(node.thread_seconds(f"build-{n}") for n in range(8))
+        metrics = node.call("GET", "/metrics", raw=True).decode()
+        (builds,) = re.findall(r'waggle_class_cpu_seconds_total{class="build"} (\S+)', metrics)
+        cpu["import, without builds"] = cpu["import"] - float(builds)
         node.restart()
         work.search(work.data.queries[0])
         work.settle()

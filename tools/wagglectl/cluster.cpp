@@ -64,9 +64,10 @@ outcome<exit_code> cluster_commands::members(command_context& context) const {
   for (const auto item : list.as_array()) {
     const json_value n(item);
     rows.push_back({shown(n["id"]), shown(n["name"]), shown(n["address"]) + ":" + shown(n["grpc_port"]), shown(n["status"]),
-                    shown(n["role"]), shown(n["shard_count"]), shown(n["lag_operations"]), shown(n["metadata"]["version"])});
+                    shown(n["role"]), shown(n["shard_count"]), shown(n["lag_operations"]), shown(n["metadata"]["version"]),
+                    shown(n["zone"]), !n["voter"].is_bool() ? "-" : n["voter"].as_bool() ? "yes" : "no"});
   }
-  print_table(context.io.out, {"NODE", "NAME", "ADDRESS", "STATUS", "ROLE", "SHARDS", "LAG", "VERSION"}, rows);
+  print_table(context.io.out, {"NODE", "NAME", "ADDRESS", "STATUS", "ROLE", "SHARDS", "LAG", "VERSION", "ZONE", "VOTER"}, rows);
   return exit_code::ok;
 }
 

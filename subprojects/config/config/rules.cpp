@@ -10,6 +10,7 @@
 #include <filesystem>
 
 #include "auth/ip_address.hpp"
+#include "base/names.hpp"
 #include "config/config.hpp"
 #include "config/s3_credentials.hpp"
 
@@ -124,6 +125,12 @@ class rule_checker {
   }
 
   void check_peers() {
+    // They go into the node's member record, which is JSON.
+    for (const auto* key : {"cluster.node_id", "cluster.advertise"})
+      if (!is_utf8(c_.text(key))) refuse(key, "must be UTF-8");
+    const auto in_label = [](unsigned char c) { return std::isalnum(c) || c == '-' || c == '_' || c == '.'; };
+    if (const auto& zone = c_.text("cluster.zone"); zone.size() > 63 || !std::ranges::all_of(zone, in_label))
+      refuse("cluster.zone", "must be at most 63 letters, digits, '-', '_' and '.'");
     const auto& listen = c_.text("cluster.listen");
     const auto host = listen_host(listen);
     if (!host)

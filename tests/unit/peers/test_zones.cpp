@@ -20,7 +20,7 @@ cluster_view nodes_in_zones(const std::string& zones) {
 }
 
 /// Their zones, sorted, once nothing changes any more.
-std::string settled_voters(cluster_view& now) {
+std::string settled_voters(cluster_view& now, int least = 5) {
   auto& members = now.groups.front().members;
   for (int changes = 0;; ++changes) {
     const auto next = choose_control_voters(now, 1);
@@ -29,7 +29,7 @@ std::string settled_voters(cluster_view& now) {
     const auto& change = std::get<effect::change_replica>(next.front());
     members[change.node - 1].votes = change.what == change_member::act::vote;
     members[change.node - 1].stands_by = !members[change.node - 1].votes;
-    CHECK(std::ranges::count_if(members, &group_member::votes) >= 5);
+    CHECK(std::ranges::count_if(members, &group_member::votes) >= least);
   }
   std::string zones;
   for (const auto& m : members)
@@ -51,6 +51,24 @@ TEST_CASE("group 0: five voters over the zones, and a silent one is replaced") {
   auto upgrading = nodes_in_zones("aaaaaaa");
   upgrading.supports_standbys = false;
   CHECK(settled_voters(upgrading) == "aaaaaaa");
+}
+
+TEST_CASE("group 0: of three zones, none has half of the voters") {
+  for (const auto* zones : {"aabc", "abbbc", "abccccc"}) {
+    auto now = nodes_in_zones(zones);
+    CHECK(settled_voters(now, 3) == "abc");
+  }
+  auto now = nodes_in_zones("aaabc");
+  CHECK(settled_voters(now, 3) == "abc");
+  now.nodes[5].reachable = false;
+  now.steady_us += 60'000'000;
+  CHECK(settled_voters(now, 3) == "aaabc");
+  now.nodes[5].reachable = true;
+  CHECK(settled_voters(now, 3) == "abc");
+  for (const std::string zones : {"abcd", "aabcd", "aabbc", "aabb"}) {
+    auto even = nodes_in_zones(zones);
+    CHECK(settled_voters(even) == zones);
+  }
 }
 
 TEST_CASE("placement: replicas leave a shared zone, and evenness never puts two into one") {

@@ -36,6 +36,8 @@ def _records(directory):
 
     library.rocksdb_iter_valid.restype = ctypes.c_bool
     options, handles, error = call("options_create"), (c_void_p * 3)(), c_char_p()
+    # Without it, RocksDB 7.8 aborts if the node was killed during a flush.
+    call("get_options_from_string", options, b"track_and_verify_wals_in_manifest=true", options, byref(error))
     families = 3, (c_char_p * 3)(*FAMILIES), (c_void_p * 3)(*[options] * 3), handles
     store = call("open_for_read_only_column_families", options, bytes(directory), *families, 0, byref(error))
     assert store, error.value

@@ -95,8 +95,8 @@ result<void> add_changes(const graph_session& session, open_transaction& tx, con
                  "The transaction's changes need more than " + std::to_string(bytes_max) + " bytes; commit earlier");
 }
 
-reply<std::string> run_in(graph_session& session, open_transaction& tx, const statement_request& request,
-                          const class_check& may) {
+reply<std::string> run_in_transaction(graph_session& session, open_transaction& tx, const statement_request& request,
+                                      const class_check& may) {
   tx.is_revoked = request.is_revoked;
   const auto schema = [&tx] { return tx.changes.indexes ? nullptr : tx.base->schema; };
   const auto plan = co_await prepare(session, request, *tx.data, schema());
@@ -162,7 +162,7 @@ reply<std::string> begin_transaction(graph_session& session, const statement_req
     if (const auto room = table.open(tx->id); !room) co_return room.error();
   }
   borrowed_transaction borrowed(table, std::move(tx));
-  auto response = co_await run_in(session, borrowed.get(), first, may);
+  auto response = co_await run_in_transaction(session, borrowed.get(), first, may);
   if (response) borrowed.keep();
   co_return response;
 }
@@ -178,7 +178,7 @@ reply<std::string> continue_transaction(graph_session& session, const std::strin
   if (!key.empty()) key += "\n" + std::to_string(session.call().scope.fingerprint());
   result<std::string> response = tx.last_response;
   if (key.empty() || key != tx.last_request_key) {
-    response = co_await run_in(session, tx, request, may);
+    response = co_await run_in_transaction(session, tx, request, may);
     if (!response) co_return response;
     tx.last_response = !key.empty() && response->size() <= repeatable_bytes_max ? *response : "";
     tx.last_request_key = std::move(key);

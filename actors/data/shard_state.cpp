@@ -7,6 +7,7 @@
 #include "actors/data/build_schedule.hpp"
 #include "actors/data/delta_queue.hpp"
 #include "actors/data/shard_builder.hpp"
+#include "actors/data/shard_figures.hpp"
 #include "actors/runtime/ask_actor.hpp"
 #include "base/log.hpp"
 #include "storage/apply/snapshot_task.hpp"
@@ -453,16 +454,7 @@ class shard_state final : public shard_actor::base, public tenanted {
     for (auto& p : std::exchange(waiting_, {})) p.deliver(wake_reply(cell_));
   }
 
-  void show_size(const shard_view* view) {
-    index_figures::points now{};
-    if (view)
-      for (const auto& part : view->parts())
-        now[static_cast<std::size_t>(part.rows->file() ? index_kind::sealed_rows : index_kind::mutable_rows)] +=
-            static_cast<std::int64_t>(part.live);
-    node_.index.replace(figures_, now);
-    const auto bytes = view ? static_cast<std::int64_t>(view->memory().total()) : 0;
-    if (const auto by = bytes - std::exchange(bytes_, bytes); by != 0) node_.index.resized(key_.owner, by);
-  }
+  void show_size(const shard_view* view) { figures_.show(node_.index, key_.owner, view); }
 
   node_services& node_;
   replication_group_actor group_;
@@ -471,8 +463,7 @@ class shard_state final : public shard_actor::base, public tenanted {
   std::shared_ptr<view_cell> cell_;
   phase phase_ = phase::asleep;
   std::unique_ptr<shard_core> core_;
-  index_figures::points figures_{};  ///< what `node_.index` counts of this shard
-  std::int64_t bytes_ = 0;           ///< likewise
+  shard_figures figures_;
   seq_no loaded_to_;
   std::size_t staged_rows_ = 0;  ///< of the write whose deltas are arriving
   std::int64_t next_watch_us_ = 0;

@@ -12,7 +12,7 @@ struct write_measure {
   holding all;
   std::uint64_t stored = 0;  ///< of `all.points`
 
-  void add(const std::vector<point>& points) {
+  void add_given(const std::vector<point>& points) {
     for (const auto& p : points) all = all + holding{1, logical_bytes(p)};
   }
   void add_stored(std::uint64_t count) {
@@ -21,7 +21,7 @@ struct write_measure {
   }
 
   void operator()(const document_op& op) {
-    add(op.chunks);
+    add_given(op.chunks);
     add_stored(op.deleted.size());
   }
   void operator()(const update_point_op& op) {
@@ -31,7 +31,7 @@ struct write_measure {
   template <class Op>
   void operator()(const Op& op) {
     if constexpr (requires { op.points; })
-      add(op.points);
+      add_given(op.points);
     else if constexpr (requires { op.ids; })
       add_stored(op.ids.size());
     else if constexpr (requires { op.id; })

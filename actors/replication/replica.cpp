@@ -6,7 +6,6 @@
 #include "actors/protocol/peer_network.hpp"
 #include "actors/replication/refusals.hpp"
 #include "base/log.hpp"
-#include "storage/apply/snapshot_task.hpp"
 
 namespace waggle {
 namespace {
@@ -428,25 +427,6 @@ void replica::start_apply() {
     applying_ = false;
     fail(queued.error());
   }
-}
-
-/// Those whose lock has ended are queued before its owner hears of that, and so go before its next write.
-void replica::park_refused(const applied_batch& batch, std::vector<committed_entry>& entries) {
-  for (std::size_t i = 0; i < batch.outcomes.size(); ++i) {
-    if (batch.outcomes[i].code != ec::not_ready || batch.outcomes[i].message != staged_write_running) continue;
-    auto node = in_log_.extract(entries[i].index.value);
-    if (node.empty()) continue;
-    // Its writer may be on another node, which waits to hear that the entry is committed.
-    const propose again{batch.work[i].first, std::make_shared<std::string>(std::move(entries[i].bytes)), false, true};
-    parked_.park(again.owner, {again, std::move(node.mapped())}, node_.time.steady_us());
-  }
-  const auto queue = [this](waiting_write w) {
-    const auto owner = w.what.owner;
-    const auto bytes = w.what.entry->size();
-    pending_.push(owner, std::move(w), bytes);
-  };
-  for (const auto& change : batch.catalog)
-    if (change.dropped || !change.record.locked()) parked_.take_of(change.record.owner, queue);
 }
 
 void replica::applied(result<applied_batch>& batch) {

@@ -5,6 +5,7 @@
 
 #include "net/rest/document_schemas.hpp"
 #include "net/rest/main_schemas.hpp"
+#include "net/rest/usage_schemas.hpp"
 
 namespace waggle::rest {
 namespace {
@@ -308,11 +309,6 @@ constexpr route_schema schemas[] = {
     {"GET /hub/migration/{plan_id}", "object", "", ""},
     // nodes
     {"GET /cluster/health", "{status: string, cluster_mode: boolean, hivehub_connection: string, hivehub_protocol?: string, hivehub_error?: string, uptime_seconds: integer, version: string, nodes_total: integer, nodes_healthy: integer}", "", ""},
-    {"GET /cluster/tenants", "{tenants: [{tenant_id: string, storage_used_bytes: integer, collections: integer, vectors: integer, active: boolean, state: string, leader: string}], total: integer, next_cursor?: string}", "",
-     "limit?: integer, cursor?: string"},
-    {"GET /cluster/costs", "{tenants: [{tenant_id: string, cpu_us: integer, total_cpu_us: integer, memory_bytes: integer, disk_bytes: integer}], nodes_missing: [string], next_cursor?: string}", "",
-     "limit?: integer, cursor?: string"},
-    {"GET /cluster/usage", "{tenant_id: string, storage: object, rate_limits: object, collections: integer, vectors: integer, period_start: string, period_end: string}", "", "tenant_id?: string"},
     {"GET /cluster/damage", "{nodes: [{name: string, answered: boolean, stalled_groups: [integer], total: integer, damage: [{kind: string, tenant: string | null,"
      " collection: string | null, collection_id: string | null, file: string | null, detail: string, since: string}]}]}", "", ""},
     {"POST /cluster/scrub", "Scrub", "", "node?: string"},
@@ -492,7 +488,7 @@ std::span<const named_schema> named_schemas() {
 const route_schema& schema_of(const route& r) {
   static const auto by_route = [] {
     std::map<std::string, const route_schema*> all;
-    static const auto listed = with_document_routes(schemas);
+    static const auto listed = with_usage_routes(with_document_routes(schemas));
     for (const auto& s : listed) all.emplace(s.route, &s);
     return all;
   }();

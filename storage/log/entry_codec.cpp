@@ -11,6 +11,7 @@
 #include "storage/log/lz4_block.hpp"
 #include "storage/log/point_codec.hpp"
 #include "storage/log/precondition_codec.hpp"
+#include "storage/log/read_counts_codec.hpp"
 
 namespace waggle {
 namespace {
@@ -142,10 +143,7 @@ struct op_writer {
     w.varint(op.lines.size());
     for (const auto& line : op.lines) {
       put(w, line.tenant);
-      for (const auto n : {line.searches, line.requests, line.cpu_us, line.bytes_in, line.bytes_out}) w.varint(n);
-      if (version >= entry_version_with_models)
-        for (const auto& counter : model_counters) w.varint(line.models.*counter.value);
-      if (version >= entry_version_with_work) w.varint(line.total_cpu_us);
+      put_read_counts(w, line, version);
     }
   }
   void operator()(const begin_report_op& op) {
@@ -256,12 +254,7 @@ count_reads_op get_count_reads(byte_reader& r, std::uint8_t version) {
   for (std::size_t i = 0; i < n && r.ok(); ++i) {
     count_reads_op::line line;
     line.tenant = get_bytes16<tenant_id>(r);
-    for (auto* n : {&line.searches, &line.requests}) *n = r.varint();
-    if (version >= 3)
-      for (auto* n : {&line.cpu_us, &line.bytes_in, &line.bytes_out}) *n = r.varint();
-    if (version >= entry_version_with_models)
-      for (const auto& counter : model_counters) line.models.*counter.value = r.varint();
-    if (version >= entry_version_with_work) line.total_cpu_us = r.varint();
+    get_read_counts(r, line, version);
     op.lines.push_back(line);
   }
   return op;

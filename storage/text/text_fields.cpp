@@ -1,6 +1,7 @@
 #include "storage/text/text_fields.hpp"
 
 #include "base/checksum.hpp"
+#include "base/joined_content.hpp"
 #include "base/json.hpp"
 
 namespace waggle {

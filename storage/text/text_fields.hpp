@@ -9,9 +9,7 @@
 
 namespace waggle {
 
-/// The payload key for the CRC-32C of a `content` that is only a copy of the text fields. They may have changed since.
-inline constexpr std::string_view joined_content_mark = "joined_crc32c";
-/// Whether the payload's `content` is still that copy.
+/// Whether the payload's `content` is still the copy of its text fields that `joined_content_mark` describes.
 bool has_joined_content(std::string_view payload);
 
 /// Keys of 1 to 256 bytes that ascend, and weights from 1 that add up to at most 32.

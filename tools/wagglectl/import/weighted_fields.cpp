@@ -4,8 +4,8 @@
 #include <charconv>
 
 #include "base/checksum.hpp"
+#include "base/joined_content.hpp"
 #include "base/text_out.hpp"
-#include "storage/text/text_fields.hpp"
 #include "tools/wagglectl/import/payload_builder.hpp"
 #include "tools/wagglectl/import/text_values.hpp"
 

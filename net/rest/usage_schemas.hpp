@@ -1,0 +1,29 @@
+#pragma once
+// The schemas of the routes that show what tenants use. Immutable; any thread.
+#include <algorithm>
+#include <vector>
+
+#include "net/rest/route_schemas.hpp"
+
+namespace waggle::rest {
+
+inline std::vector<route_schema> with_usage_routes(std::vector<route_schema> all) {
+  const std::initializer_list<route_schema> own{
+      {"GET /cluster/tenants",
+       "{tenants: [{tenant_id: string, storage_used_bytes: integer, collections: integer, vectors: integer, active: "
+       "boolean, state: string, leader: string}], total: integer, next_cursor?: string}",
+       "", "limit?: integer, cursor?: string"},
+      {"GET /cluster/costs",
+       "{tenants: [{tenant_id: string, cpu_us: integer, total_cpu_us: integer, memory_bytes: integer, disk_bytes: "
+       "integer}], nodes_missing: [string], next_cursor?: string}",
+       "", "limit?: integer, cursor?: string"},
+      {"GET /cluster/usage",
+       "{tenant_id: string, storage: object, rate_limits: object, collections: integer, vectors: integer, "
+       "period_start: string, period_end: string}",
+       "", "tenant_id?: string"},
+  };
+  all.insert(std::ranges::find(all, std::string_view("GET /cluster/damage"), &route_schema::route), own);
+  return all;
+}
+
+}  // namespace waggle::rest

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "actors/protocol/index_figures.hpp"
+#include "storage/shard/row_run.hpp"
 #include "storage/shard/shard_view.hpp"
 
 namespace waggle {

@@ -1,5 +1,6 @@
 #include "actors/runtime/fair_queue.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <utility>
 
@@ -59,7 +60,7 @@ void fair_queue::run(const ready_queue::picked& item, std::unique_lock<std::mute
   const auto tenant = item.owner->tenant;
   if (tell_) tell_(tenant, ns, item.waited_ns);
   guard.lock();
-  queue_.charge(*item.owner, ns);
+  queue_.charge(*item.owner, limits_.one_job_per_turn ? std::max(ns, limits_.quantum_us * 1000) : ns);
   counted_.thrown += threw ? 1 : 0;
   counted_.cpu_ns += static_cast<std::uint64_t>(ns);
   // Debts matter only while somebody waits, and idle tenants shall take no memory.

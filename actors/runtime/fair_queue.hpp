@@ -19,6 +19,7 @@ class fair_queue {
     std::size_t slots = 1, spare_slots = 0;
     std::size_t jobs_per_tenant_max = 16384;
     std::int64_t quantum_us = 500;
+    bool one_job_per_turn = false;  ///< for jobs that hold their slot for long, also while they use no CPU
   };
   /// Called on the job's thread afterwards, with its CPU time and how long it had waited.
   using spent = std::function<void(const tenant_id& tenant, std::int64_t ns, std::int64_t waited_ns)>;

@@ -14,7 +14,8 @@ scheduling_classes::scheduling_classes(const runtime_options& options, scheduler
     const auto quantum_us = options.quantum_us * (&pool == &background_ ? 100 : 1);
     // Whoever submits these has one job at a time, and could not do without it.
     const bool bounded = of != work_class::log && of != work_class::apply && of != work_class::build;
-    const fair_queue::options limits{slots, spare_slots, bounded ? options.jobs_per_tenant_max : SIZE_MAX, quantum_us};
+    const fair_queue::options limits{slots, spare_slots, bounded ? options.jobs_per_tenant_max : SIZE_MAX, quantum_us,
+                                     of == work_class::build};
     queues_[static_cast<std::size_t>(of)] = std::make_unique<fair_queue>(pool, limits, std::move(tell));
   };
   const auto as_query = [&workers](const tenant_id& tenant, std::int64_t ns, std::int64_t waited_ns) {

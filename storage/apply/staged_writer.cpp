@@ -85,6 +85,12 @@ class staged_writer : public std::enable_shared_from_this<staged_writer> {
       if (next != nullptr) (*self.*next)(std::move(outcome));
     });
   }
+  /// Goes on whatever the outcome: the lock also expires.
+  void unlock(void (staged_writer::*next)()) {
+    const filter_write_op op{staged_action::abort, attempt_};
+    host_.propose(entry_with(host_, entry_.owner, entry_.collection, op), false,
+                  [self = shared_from_this(), next](const result<write_outcome>& /*unlocked*/) { (*self.*next)(); });
+  }
   void run(void (staged_writer::*work)(), void (staged_writer::*next)()) {
     const auto self = shared_from_this();
     if (!host_.run([self, work] { (*self.*work)(); }, [self, next] { (*self.*next)(); }))
@@ -93,7 +99,7 @@ class staged_writer : public std::enable_shared_from_this<staged_writer> {
 
   void locked(result<write_outcome> outcome) {
     // Writes go on beside a snapshot, which may take long.
-    if (outcome && outcome->message == snapshot_task_running) return write_whole(std::move(outcome));
+    if (outcome && outcome->message == snapshot_task_running) return write_whole();
     if (outcome && !is_ok(outcome)) return done_(std::move(outcome));
     if (!outcome) return abort(std::move(outcome));
     renew_later();
@@ -128,8 +134,7 @@ class staged_writer : public std::enable_shared_from_this<staged_writer> {
   void rehearsed() {
     rehearsing_ = false;
     if (plan_.what == rehearsed_write::verdict::answered) return abort(std::move(plan_.answer));
-    if (plan_.what == rehearsed_write::verdict::single_entry)
-      return propose({staged_action::abort, attempt_}, false, &staged_writer::write_whole);
+    if (plan_.what == rehearsed_write::verdict::single_entry) return unlock(&staged_writer::write_whole);
     stage();
   }
 
@@ -157,10 +162,10 @@ class staged_writer : public std::enable_shared_from_this<staged_writer> {
     // An abort does nothing to a commit that was only unconfirmed.
     if (!is_ok(outcome) || outcome->repeated) return abort(std::move(outcome));
     answer_ = std::move(outcome);
-    finish({});
+    finish();
   }
 
-  void write_whole(result<write_outcome> /*unlocked*/) {
+  void write_whole() {
     rehearsing_ = false;
     run(&staged_writer::encode_whole, &staged_writer::propose_whole);
   }
@@ -171,10 +176,10 @@ class staged_writer : public std::enable_shared_from_this<staged_writer> {
     rehearsing_ = false;
     answer_ = std::move(answer);
     // Another attempt of a repeated request may have committed, and still have steps to do.
-    propose({staged_action::abort, attempt_}, false, is_ok(answer_) ? &staged_writer::finish : &staged_writer::refuse);
+    unlock(is_ok(answer_) ? &staged_writer::finish : &staged_writer::refuse);
   }
-  void refuse(result<write_outcome> /*unlocked*/) { done_(std::move(answer_)); }
-  void finish(result<write_outcome> /*unlocked*/) {
+  void refuse() { done_(std::move(answer_)); }
+  void finish() {
     roll_forward(host_, entry_.owner, entry_.collection, [self = shared_from_this()](result<write_outcome> last) {
       if (last) self->answer_->index = last->index;
       self->done_(last ? std::move(self->answer_) : std::move(last));

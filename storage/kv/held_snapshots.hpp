@@ -38,8 +38,10 @@ class held_snapshots {
   snapshot find(std::string_view key) const {
     if (empty_) return nullptr;
     const std::lock_guard guard(lock_);
-    auto after = all_.upper_bound(key);
-    return after != all_.begin() && key.starts_with((--after)->first) ? after->second : nullptr;
+    auto found = all_.upper_bound(key);
+    if (found == all_.begin()) return nullptr;
+    --found;
+    return key.starts_with(found->first) ? found->second : nullptr;
   }
   /// Read it before `find`. If it has not changed after a read, that read saw no half of a rewrite.
   std::uint64_t version() const { return version_; }

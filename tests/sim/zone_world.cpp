@@ -143,11 +143,11 @@ class zone_world {
   }
   void record(const std::vector<operation>& records) {
     until_done("a record is written",
-               [&](member& by, auto done) { perform(by, effect::write_records{records}, std::move(done)); });
+               [&](member& by, const auto& done) { perform(by, effect::write_records{records}, done); });
   }
   void admit(const member& fresh) {
     const effect::change_replica add{group_id{}, change_member::act::add, fresh.id()};
-    until_done("a node is admitted", [&](member& by, auto done) { perform(by, add, std::move(done)); });
+    until_done("a node is admitted", [&](member& by, const auto& done) { perform(by, add, done); });
     await("a node joins", 60, [&] {
       const auto* first = leader(group_id{});
       const auto all = first != nullptr ? first->status(group_id{}).members() : std::vector<group_member>();

@@ -24,6 +24,7 @@ from pathlib import Path
 from typing import Any, NamedTuple, TypeVar
 from unittest.mock import patch
 
+from many_tenants import ENVIRONMENT, OPERATOR
 from support import floods, graph_floods, grpc_calls, harness
 from support.flood_clients import Outcome, is_served, start_threads, start_wrk
 from support.floods import Flood, Request
@@ -32,7 +33,6 @@ from support.report import Report
 
 import tenants
 from cluster import Member, votes, wait_until
-from many_tenants import ENVIRONMENT, OPERATOR
 
 T = TypeVar("T")
 SECONDS = float(os.environ.get("BENCH_SECONDS", "2"))
@@ -339,7 +339,9 @@ def measure(noisy: NoisyTenant, quiet: QuietTenant, alone: Latency, flood: Flood
 
 
 def columns(latency: Latency) -> dict[str, Any]:
-    return dict(zip(("search_p99_ms", "write_p99_ms", "worst_write_ms", "failed", "recall_at_10"), latency, strict=True))
+    return dict(
+        zip(("search_p99_ms", "write_p99_ms", "worst_write_ms", "failed", "recall_at_10"), latency, strict=True)
+    )
 
 
 def start_nodes(stack: contextlib.ExitStack, root: str, settings: list[str], own: list[str]) -> Any:

@@ -14,11 +14,11 @@ from typing import Any
 from unittest.mock import patch
 
 import numpy
+from many_tenants import ENVIRONMENT, OPERATOR
 from support import harness
 from support.report import Report
 
 import tenants
-from many_tenants import ENVIRONMENT, OPERATOR
 
 ROWS = int(os.environ.get("BENCH_ROWS") or 100_000)
 DIMENSION, BATCH, QUERIES = 128, 1000, 20

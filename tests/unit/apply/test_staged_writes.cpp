@@ -100,7 +100,7 @@ operation random_write(std::mt19937& chance) {
   }
 }
 
-std::string outcome_bytes(write_outcome outcome) {
+std::string outcome_bytes(const write_outcome& outcome) {
   std::ostringstream out;
   out << static_cast<int>(outcome.code) << ' ' << outcome.inserted << ' ' << outcome.updated << ' ' << outcome.deleted;
   out << ' ' << outcome.bytes_added << ' ' << outcome.bytes_freed << ' ' << outcome.quota.has_value();

@@ -21,7 +21,7 @@ TEST_CASE("shutdown: everyone who waits for a job, the pool or an actor is told"
   rt->adopt(silent);
   std::promise<void> open;
   auto opened = open.get_future().share();
-  REQUIRE(rt->submit(work_class::read, {}, [opened] { opened.wait(); }).has_value());
+  for (int slot = 0; slot < 2; ++slot) REQUIRE(rt->submit(work_class::read, {}, [opened] { opened.wait(); }).has_value());  // one for each worker
 
   std::atomic<int> waiting{0}, shut{0}, gone{0}, ran{0}, other{0};
   auto classify = [&](const auto& r) {

@@ -120,8 +120,9 @@ TEST_CASE("tenant strand: a heavy handler's blocking work stays in the bulk clas
   runtime rt(small(1));
   add_neighbour(rt);
   const auto count = [&rt] { return rt.stats()[work_class::read].running; };
-  CHECK(*on_worker(rt, 0, as_handler(rt, 100'000, run_blocking(rt, count))) == 0);
-  CHECK(*on_worker(rt, 0, run_blocking(rt, count)) == 1);
+  const auto handler = [&]() -> boost::asio::awaitable<std::size_t> { co_return *co_await run_blocking(rt, count); };
+  CHECK(on_worker(rt, 0, as_handler(rt, 100'000, handler())) == 0);
+  CHECK(on_worker(rt, 0, handler()) == 1);
 }
 
 TEST_CASE("tenant strand: a coroutine that the handler has spawned outlives the request") {

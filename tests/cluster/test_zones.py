@@ -82,7 +82,8 @@ def test_four_nodes_lose_the_zone_that_has_two(make_cluster):
     for zone in "abc":
         cluster.settings["cluster.zone"] = zone
         cluster.add(cluster.token())
-    cluster.wait_until(lambda: [node["zone"] for node in cluster.members() if node["voter"]] == ["a", "b", "c"])
+    # A node states its zone a moment after it has joined.
+    cluster.wait_until(lambda: [node.get("zone") for node in cluster.members() if node["voter"]] == ["a", "b", "c"])
     assert ctl(cluster.nodes[0], "members").stdout.split()[8:10] == ["ZONE", "VOTER"]
     cluster.any().ok("POST", "/collections", {"name": "docs", "dimension": 2})
     for node in cluster.nodes[:2]:

@@ -4,6 +4,7 @@ import json
 import runpy
 
 import jsonschema
+import pytest
 import yaml
 
 from debian_root import run
@@ -25,13 +26,15 @@ def test_the_default_values_match_the_schema():
     jsonschema.validate(yaml.safe_load((CHART / "values.yaml").read_text()), schema)
 
 
-def test_the_node_accepts_the_configuration_and_the_variables(tmp_path):
+@pytest.mark.parametrize("zone", ["eu-west-1a", ""])
+def test_the_node_accepts_the_configuration_and_the_variables(tmp_path, zone):
     for name, text in OBJECTS["ConfigMap"]["data"].items():
         (tmp_path / name).write_text(text)
     (container,) = OBJECTS["StatefulSet"]["spec"]["template"]["spec"]["containers"]
     variables = {variable["name"]: "0123456789abcdef" * 4 for variable in container["env"]}
-    variables |= {"POD_NAME": "waggle-2", "POD_NAMESPACE": "apps"}
+    variables |= {"POD_NAME": "waggle-2", "POD_NAMESPACE": "apps", "POD_TOPOLOGY_ZONE": zone}
     command = [built("tools/waggled/waggled"), "--config", tmp_path / "waggled.yml", "--data-dir", tmp_path]
     effective = yaml.safe_load(run(*command, "--check-config", env=variables))
     address = "waggle-2.waggle-peers.apps.svc.cluster.local:15003"
     assert effective["cluster.advertise"] == effective["cluster.peers"][2] == address
+    assert effective["cluster.zone"] == zone

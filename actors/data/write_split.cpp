@@ -149,6 +149,12 @@ sharded_write split_write(write_command&& command, std::uint32_t shard_count) {
   return split.take();
 }
 
+void add_idle_shards(sharded_write& split, std::uint32_t shard_count) {
+  for (std::uint32_t s = 0; s < shard_count; ++s)
+    if (s == split.parts.size() || split.parts[s].shard.value != s)
+      split.parts.insert(split.parts.begin() + s, shard_ops{shard_id(s), {delete_points_op{}}});
+}
+
 void restore_order(write_outcome& outcome, const std::vector<std::size_t>& places) {
   const auto reorder = [&](auto& list) {
     if (list.size() != places.size()) return;  // kept without ids, or refused

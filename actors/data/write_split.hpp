@@ -17,6 +17,9 @@ struct sharded_write {
 /// for a request that may be retried has no places: the retry finds other points, and gets the first outcome as it is.
 sharded_write split_write(write_command&& command, std::uint32_t shard_count);
 
+/// Gives each shard that has no part an empty one.
+void add_idle_shards(sharded_write& split, std::uint32_t shard_count);
+
 /// Puts the items of an outcome in the client's order.
 void restore_order(write_outcome& outcome, const std::vector<std::size_t>& places);
 

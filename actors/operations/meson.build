@@ -20,7 +20,7 @@ operations_lib = static_library('waggle_operations',
     'chunked_texts.cpp', 'growth.cpp', 'match_queue.cpp', 'point_reads.cpp', 'text_write.cpp', 'transfer.cpp',
     'uuid_ids.cpp', 'vector_declarations.cpp', 'vector_source.cpp', 'write_support.cpp']),
   custom_target(kwargs: async_unit, output: 'write_run.unity.cpp', input: [
-    'listed_writes.cpp', 'match_writes.cpp', 'payload_edits.cpp', 'point_rewrites.cpp', 'point_updates.cpp',
+    'listed_writes.cpp', 'match_writes.cpp', 'payload_edits.cpp', 'point_rewrites.cpp', 'point_updates.cpp', 'rewrite_steps.cpp',
     'text_filters.cpp', 'upsert.cpp', 'write.cpp', 'write_run.cpp']),
   cpp_args: hot_args, include_directories: root_inc, dependencies: operations_deps)
 operations_dep = declare_dependency(link_with: operations_lib, dependencies: operations_deps)

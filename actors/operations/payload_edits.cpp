@@ -78,7 +78,6 @@ reply<void> edit_payloads(write_run& run) {
   const auto is_retry = co_await run.c.db.has_outcome(run.c.scope);
   if (!is_retry) co_return is_retry.error();
   rewrite.must_exist = !*is_retry;
-  rewrite.kind = entry_kind::keyed;
   const auto done = co_await rewrite_points(run, std::move(found->ids), rewrite);
   if (!done || !*is_retry || run.has_committed()) co_return done;
   co_return co_await mark_complete(run);

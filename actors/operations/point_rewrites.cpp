@@ -1,34 +1,16 @@
 // The read-modify-write loop behind conditional writes, payload edits and the deletion of vectors by filter.
 #include <algorithm>
-#include <map>
 #include <numeric>
 #include <set>
 
 #include "actors/operations/conflict_backoff.hpp"
 #include "actors/operations/queries.hpp"
-#include "actors/operations/write_run.hpp"
-#include "base/uuid.hpp"
+#include "actors/operations/rewrite_steps.hpp"
 #include "storage/apply/snapshot_task.hpp"
 #include "storage/format_gate.hpp"
 
 namespace waggle::ops {
 namespace {
-
-/// Of the entry that makes all changes of a request with an id. A retry that finds it writes nothing again.
-constexpr std::string_view whole_step = "rewrite";
-
-/// The ids that are still to be written, and the places at which the caller gave them.
-struct pending_rewrites {
-  std::vector<std::string> ids;
-  std::vector<std::size_t> places;
-};
-
-/// One log entry.
-struct rewrite_piece {
-  std::vector<operation> ops;
-  std::vector<std::size_t> sources;  ///< of each operation, among the pending ids
-  std::size_t end = 0;               ///< of the ids that were read
-};
 
 result<rewrite_piece> plan_piece(const write_run& run, const collection_reader& reader, const point_rewrite& rewrite,
                                  const pending_rewrites& pending, std::size_t from, bool must_exist, holding most) {
@@ -67,16 +49,6 @@ result<void> collect_conflicts(const write_outcome& done, const rewrite_piece& w
   return {};
 }
 
-/// The outcome of `entry_kind::matches` is in the order of the shards, and may be that of an earlier attempt.
-void align_with_piece(write_outcome& done, const rewrite_piece& written, const pending_rewrites& pending) {
-  std::multimap<std::string_view, item_outcome> by_id;
-  for (std::size_t i = 0; i < done.ids.size() && i < done.items.size(); ++i) by_id.emplace(done.ids[i], done.items[i]);
-  done.items.assign(written.sources.size(), item_outcome{});
-  for (std::size_t i = 0; i < written.sources.size(); ++i)
-    if (const auto [first, end] = by_id.equal_range(pending.ids[written.sources[i]]); first != end)
-      done.items[i] = by_id.extract(first).mapped();
-}
-
 /// A write with a request id pays in an entry of its own instead, which a retry cannot repeat.
 void meter_piece(write_run& run, const rewrite_piece& piece, const pending_rewrites& pending) {
   if (!run.c.scope.request_key().empty()) return;
@@ -93,18 +65,19 @@ void mark_piece_paid(write_run& run, const rewrite_piece& piece, const pending_r
   }
 }
 
-bool can_stage_payloads(const write_run& run, const point_rewrite& rewrite) {
-  return rewrite.of_payloads && run.c.db.all_speak(format_gate::release_0_3);
+rewrite_steps steps_of(write_run& run, const point_rewrite& rewrite) {
+  const bool can_stage = rewrite.of_payloads && run.c.db.all_speak(format_gate::release_0_3);
+  return {run, rewrite.of_payloads && !run.request.target.matching, can_stage};
 }
 
 /// Payload edits that no single write can hold, as a write by filter (ADR 0069).
 class payload_staging {
  public:
   /// `step`: under which the commit is remembered.
-  payload_staging(write_run& run, const point_rewrite& rewrite, std::string step)
-      : run_(run), rewrite_(rewrite), step_(std::move(step)) {}
+  payload_staging(write_run& run, const point_rewrite& rewrite, reader_ptr reader, bool must_exist, std::string step)
+      : run_(run), rewrite_(rewrite), reader_(std::move(reader)), must_exist_(must_exist), step_(std::move(step)) {}
 
-  /// Stages `ids`, and then all of `matches`, if there are any. Returns the points that were changed meanwhile.
+  /// Stages `ids`, and then all of `matches`, if there are any. Returns the points that an earlier attempt has left.
   reply<std::vector<std::string>> write(std::vector<std::string> ids, match_queue* matches) {
     auto done = co_await send(filter_write_op::action::lock);
     if (done) done = co_await stage(std::move(ids));
@@ -114,6 +87,7 @@ class payload_staging {
       done = co_await stage(std::move(next.ids));
       if (done) done = co_await fill_matches(run_.c, *matches, unchecked);
     }
+    if (done) done = co_await stage_conflicts();
     if (done && round_ > 0) done = co_await send(filter_write_op::action::commit);
     if (!done || !is_committed_) static_cast<void>(co_await abort_staging(run_, attempt_));
     if (!done) co_return done.error();
@@ -129,6 +103,22 @@ class payload_staging {
     if (!done) co_return done.error();
     if (auto refused = first_refusal(*done)) co_return *refused;
     is_committed_ = commits && (run_.c.scope.request_key().empty() || is_commit_of(attempt_, *done));
+    for (std::size_t i = 0; i < done->ids.size() && i < done->items.size(); ++i)
+      if (done->items[i].code == ec::precondition_failed) again_.ids.push_back(done->ids[i]);
+    co_return result<void>();
+  }
+
+  /// They were changed before their shard was locked.
+  reply<void> stage_conflicts() {
+    conflict_backoff retries(run_.c.scope);
+    for (must_exist_ = false; !again_.ids.empty();) {
+      if (const auto waited = co_await retries.wait(); !waited) co_return waited;
+      auto reopened = co_await run_.c.db.open(run_.c.scope, run_.name, false);
+      if (!reopened) co_return reopened.error();
+      reader_ = std::move(*reopened);
+      auto staging = stage(std::exchange(again_, {}).ids);
+      if (const auto staged = co_await std::move(staging); !staged) co_return staged;
+    }
     co_return result<void>();
   }
 
@@ -141,7 +131,7 @@ class payload_staging {
     for (std::size_t from = 0; from < pending.ids.size();) {
       if (c.scope.deadline_ms() == 0) co_return failure(ec::deadline_exceeded);
       auto planning = c.db.read_disk(
-          c.scope, [&] { return plan_piece(run_, *run_.reader, rewrite_, pending, from, rewrite_.must_exist, most); });
+          c.scope, [&] { return plan_piece(run_, *reader_, rewrite_, pending, from, must_exist_, most); });
       auto next = co_await std::move(planning);
       if (!next) co_return next.error();
       from = next->end;
@@ -162,6 +152,8 @@ class payload_staging {
 
   write_run& run_;
   const point_rewrite& rewrite_;
+  reader_ptr reader_;
+  bool must_exist_;
   const std::string step_;
   const std::uint64_t attempt_ = new_staging_attempt();
   std::uint64_t round_ = 0;
@@ -169,8 +161,23 @@ class payload_staging {
   pending_rewrites again_;
 };
 
-/// `are_all`: the request changes no other points.
-reply<void> rewrite_some(write_run& run, std::vector<std::string> ids, const point_rewrite& rewrite, bool are_all) {
+/// False if the piece must be planned again.
+reply<bool> write_piece(write_run& run, const point_rewrite& rewrite, rewrite_steps& steps, rewrite_piece& piece,
+                        pending_rewrites& pending, pending_rewrites& again) {
+  if (piece.ops.empty() && !steps.logs_empty_piece()) co_return true;
+  if (const auto paid = co_await run.pay_for_documents(piece.ops); !paid) co_return paid.error();
+  meter_piece(run, piece, pending);
+  const auto done = co_await steps.commit(piece, pending);
+  if (!done) co_return done.error();
+  if (!*done) co_return false;
+  mark_piece_paid(run, piece, pending, **done);
+  if (auto refused = first_refusal(**done); refused && !rewrite.of_payloads) co_return *refused;
+  if (auto fine = collect_conflicts(**done, piece, pending, again); !fine) co_return fine.error();
+  co_return true;
+}
+
+reply<void> rewrite_some(write_run& run, std::vector<std::string> ids, const point_rewrite& rewrite,
+                         rewrite_steps& steps) {
   auto& c = run.c;
   pending_rewrites pending, again;
   pending.places.resize(ids.size());
@@ -180,9 +187,9 @@ reply<void> rewrite_some(write_run& run, std::vector<std::string> ids, const poi
   conflict_backoff retries(c.scope);
   // Steps are remembered by their number, so the pieces of the previous release stay until the upgrade is finalized.
   constexpr std::uint64_t piece_bytes_max = 32U << 20, released_piece_points = 500;
-  const bool stages = can_stage_payloads(run, rewrite);
+  const bool stages = steps.is_atomic();
   const holding most{rewrite.of_payloads && !stages ? released_piece_points : UINT64_MAX, piece_bytes_max};
-  for (int tries = 0, entries = 0; !pending.ids.empty(); ++tries) {
+  for (int tries = 0; !pending.ids.empty(); ++tries) {
     if (tries > 0)
       if (const auto waited = co_await retries.wait(); !waited) co_return waited;
     // A cutover may have moved the points to other shards.
@@ -192,38 +199,27 @@ reply<void> rewrite_some(write_run& run, std::vector<std::string> ids, const poi
       reader = std::move(*reopened);
     }
     const bool must_exist = rewrite.must_exist && tries == 0;
-    for (std::size_t from = 0; from < pending.ids.size();) {
+    steps.remove_written(pending, 0);
+    for (std::size_t from = 0; from < pending.ids.size(); steps.remove_written(pending, from)) {
       if (c.scope.deadline_ms() == 0) co_return failure(ec::deadline_exceeded);
       auto planning =
           c.db.read_disk(c.scope, [&] { return plan_piece(run, *reader, rewrite, pending, from, must_exist, most); });
       auto next = co_await std::move(planning);
       if (!next) co_return next.error();
-      const bool is_whole = std::exchange(are_all, false) && (stages || next->end == pending.ids.size());
-      const bool numbered = rewrite.kind == entry_kind::keyed;
-      const bool once = is_whole && !numbered && !c.scope.request_key().empty();
+      if (next->end < pending.ids.size()) steps.include_all_shards();
       if (stages && next->end < pending.ids.size()) {
         const std::set<std::string> distinct(pending.ids.begin(), pending.ids.end());
-        const auto own_step = once ? std::string(whole_step) : new_uuid_v4();  // which no retry finds
-        payload_staging staging(run, rewrite, numbered ? step_of(entries++) : own_step);
+        payload_staging staging(run, rewrite, reader, must_exist, steps.next_name());
         auto writing = staging.write(std::vector(distinct.begin(), distinct.end()), nullptr);
-        auto changed = co_await std::move(writing);
-        if (!changed) co_return changed.error();
-        again.ids = std::move(*changed);
+        auto left = co_await std::move(writing);
+        if (!left) co_return left.error();
+        again.ids = std::move(*left);
         again.places.resize(again.ids.size());
         break;
       }
-      from = next->end;
-      if (next->ops.empty()) continue;
-      if (const auto paid = co_await run.pay_for_documents(next->ops); !paid) co_return paid;
-      meter_piece(run, *next, pending);
-      const auto step = once ? std::string(whole_step) : step_of(numbered ? entries++ : 0);
-      const auto kind = once ? entry_kind::matches : rewrite.kind;
-      auto done = co_await run.commit(std::move(next->ops), kind, step);
-      if (!done) co_return done.error();
-      mark_piece_paid(run, *next, pending, *done);
-      if (auto refused = first_refusal(*done); refused && (once || !rewrite.of_payloads)) co_return *refused;
-      if (once) align_with_piece(*done, *next, pending);
-      if (auto fine = collect_conflicts(*done, *next, pending, again); !fine) co_return fine;
+      const auto settled = co_await write_piece(run, rewrite, steps, *next, pending, again);
+      if (!settled) co_return settled.error();
+      if (*settled) from = next->end;
     }
     pending = std::exchange(again, {});
   }
@@ -239,7 +235,8 @@ bool meets(const write_condition& condition, const std::string& id, const point*
 }
 
 reply<void> rewrite_points(write_run& run, std::vector<std::string> ids, const point_rewrite& rewrite) {
-  return rewrite_some(run, std::move(ids), rewrite, true);
+  auto steps = steps_of(run, rewrite);
+  co_return co_await rewrite_some(run, std::move(ids), rewrite, steps);
 }
 
 reply<void> rewrite_matches(write_run& run, const point_rewrite& rewrite) {
@@ -250,18 +247,19 @@ reply<void> rewrite_matches(write_run& run, const point_rewrite& rewrite) {
   const match_queue::row_check unchecked;
   auto matches = co_await select_matches(run, unchecked, 0);
   if (!matches) co_return matches.error();
-  if (can_stage_payloads(run, rewrite) && !matches->has_read_all()) {
-    payload_staging staging(run, rewrite, std::string(whole_step));
+  auto steps = steps_of(run, rewrite);
+  if (steps.is_atomic() && !matches->has_read_all()) {
+    payload_staging staging(run, rewrite, run.reader, false, steps.next_name());
     auto writing = staging.write({}, &*matches);
-    auto changed = co_await std::move(writing);
-    if (!changed) co_return changed.error();
-    co_return co_await rewrite_some(run, std::move(*changed), rewrite, false);
+    auto left = co_await std::move(writing);
+    if (!left) co_return left.error();
+    co_return co_await rewrite_some(run, std::move(*left), rewrite, steps);
   }
-  for (bool is_first = true; !matches->empty(); is_first = false) {
+  while (!matches->empty()) {
     delete_points_op next;
     matches->take(next, rewrite.of_payloads);
-    const bool are_all = is_first && matches->empty() && matches->has_read_all();
-    if (const auto done = co_await rewrite_some(run, std::move(next.ids), rewrite, are_all); !done) co_return done;
+    if (!matches->empty() || !matches->has_read_all()) steps.include_all_shards();
+    if (const auto done = co_await rewrite_some(run, std::move(next.ids), rewrite, steps); !done) co_return done;
     if (const auto filled = co_await fill_matches(run.c, *matches, unchecked); !filled) co_return filled;
   }
   co_return result<void>();

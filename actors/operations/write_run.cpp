@@ -44,7 +44,8 @@ reply<write_outcome> write_run::commit(std::vector<operation> ops, entry_kind ki
   auto command = step.empty() ? embeddings.command() : command_of(c, step);
   command->ops = std::move(ops);
   if (reader) command->planned_for = reader->record().id;
-  command->by_filter = kind == entry_kind::matches;
+  command->in_all_shards = kind == entry_kind::matches_in_all_shards;
+  command->by_filter = kind == entry_kind::matches || command->in_all_shards;
   if (kind == entry_kind::unkeyed && !command->replay_only) {
     command->request_key.clear();
     command->fingerprint = 0;

@@ -10,9 +10,10 @@ namespace waggle::ops {
 
 /// What a retry of the request finds of a log entry.
 enum class entry_kind : std::uint8_t {
-  keyed,    ///< its outcome, by the request id and the step
-  unkeyed,  ///< nothing: the retry decides anew
-  matches,  ///< its outcome with the ids, because a filter finds other points by then
+  keyed,                  ///< its outcome, by the request id and the step
+  unkeyed,                ///< nothing: the retry decides anew
+  matches,                ///< its outcome with the ids, because a filter finds other points by then
+  matches_in_all_shards,  ///< the same, also from the shards of a distributed collection that have no item
 };
 
 class write_run {
@@ -94,7 +95,6 @@ struct point_rewrite {
   /// Each update is a new payload, and nothing else. The request's size does not bound those, so many are staged.
   bool of_payloads = false;
   bool must_exist = false;
-  entry_kind kind = entry_kind::unkeyed;
 };
 reply<void> rewrite_points(write_run& run, std::vector<std::string> ids, const point_rewrite& rewrite);
 /// The same for the points that the target's filter finds, a page at a time.

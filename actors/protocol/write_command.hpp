@@ -25,8 +25,10 @@ struct write_command {
   /// Called by the collection's actor once no later write can overtake this one. Not called for every write that fails.
   std::function<void()> on_proposed = nullptr;
   bool replay_only = false;  ///< only fetches the outcome of `request_key`; `ops` order its items, and are not logged
-  embedded_sizes embedded = {};    ///< metered when the write is applied
-  collection_id planned_for = {};  ///< NOT_READY if another collection has the name by now; 0: any will do
+  embedded_sizes embedded = {};       ///< metered when the write is applied
+  bool in_all_shards = false;         ///< `by_filter`, in a distributed collection: also in the shards without items
+  std::uint64_t replaced_chunks = 0;  ///< that its texts have now; the collection counts them on a shared node
+  collection_id planned_for = {};     ///< NOT_READY if another collection has the name by now; 0: any will do
 };
 
 /// For a write that has not been proposed.

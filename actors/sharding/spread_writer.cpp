@@ -247,7 +247,7 @@ spread_writer::reply<void> spread_writer::skip_applied(call_context& scope, cons
   // The commit of a staged write by filter goes to every shard, and names no points that could be left out.
   const auto* staged = split.parts.empty() ? nullptr : std::get_if<filter_write_op>(&split.parts.front().ops.front());
   const bool commits = staged && staged->what == filter_write_op::action::commit;
-  for (std::uint32_t s = 0; commits && s < count; ++s) touched.insert(s);
+  for (std::uint32_t s = 0; (commits || command.in_all_shards) && s < count; ++s) touched.insert(s);
   if (touched.empty()) co_return result<void>();
   std::vector<shard_call> calls;
   for (const auto s : touched) {
@@ -357,6 +357,7 @@ spread_writer::reply<write_outcome> spread_writer::write(call_context& scope, co
   const auto resharded = std::move(home->resharded);
   const auto& to = resharded ? *resharded : opened;
   auto split = split_write(write_command{std::move(command->ops), command->request_key, 0, 1, command->by_filter, {}}, to.config.shard_count);
+  if (command->in_all_shards) add_idle_shards(split, to.config.shard_count);
   if (split.parts.empty()) co_return write_outcome{};
   // Outcomes are remembered in the order in which they were before it was spread: a request may be repeated across that.
   const bool in_clients_order = home->state.shards_before == 1;

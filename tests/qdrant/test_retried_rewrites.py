@@ -1,5 +1,7 @@
 """A write that reads points to decide what it writes is applied once per request id, whatever it would find later."""
 
+from collections import Counter
+
 import pytest
 
 from cluster_nodes import Cluster
@@ -67,6 +69,42 @@ def test_also_in_a_distributed_collection(make_node, name, count):
     cluster = Cluster(lambda settings: make_node(settings=settings), 2, {"cluster.groups": 3})
     make_spread(cluster, cluster.any(), shards=2, metric="euclidean")
     check_once(cluster.any(), name, count)
+
+
+def check_interrupted(client, count=12_000):
+    """Attempts run out of time, and after each another writer restores the vectors that it has deleted."""
+    fill(client, count)
+    method, route, body = REWRITES["delete vectors"]
+    bare = {"filter": {"must_not": [{"has_vector": ""}]}, "limit": count, "with_payload": False}
+    for request in range(10):
+        deletions, partial_attempts = Counter(), 0
+        for attempt in range(60):
+            headers = {"X-Waggle-Request-Id": f"id-{request}", "X-Request-Timeout-Ms": str(int(10 * 1.3**attempt))}
+            answer = client.request(method, POINTS + route, body, headers)
+            assert answer.status in (200, 409, 503, 504), answer.text
+            ids = [point["id"] for point in client.ok("POST", f"{POINTS}/scroll", bare)["result"]["points"]]
+            deletions.update(ids)
+            assert max(deletions.values(), default=0) <= 1
+            for first in range(0, len(ids), 6000):
+                points = [{"id": n, "vector": [1, 2], "payload": {"state": "old"}} for n in ids[first : first + 6000]]
+                client.ok("PUT", POINTS, {"points": points})
+            if answer.status == 200:
+                break
+            partial_attempts += 0 < len(deletions) < count
+        assert len(deletions) == count
+        if partial_attempts:
+            return
+    pytest.fail("no attempt ended between two steps")
+
+
+def test_an_interrupted_request_goes_on_where_it_stopped(docs):
+    check_interrupted(docs)
+
+
+def test_also_where_its_shards_stopped(make_node):
+    cluster = Cluster(lambda settings: make_node(settings=settings), 2, {"cluster.groups": 3})
+    make_spread(cluster, cluster.any(), shards=3, metric="euclidean")
+    check_interrupted(cluster.any())
 
 
 def test_a_first_attempt_without_matches_counts(docs):

@@ -1,24 +1,17 @@
 #include "actors/data/collection_state.hpp"
 
-#include <bit>
 #include <caf/actor_system.hpp>
-#include <caf/send.hpp>
 #include <caf/typed_event_based_actor.hpp>
 
 #include "actors/data/collection_shards.hpp"
-#include "actors/data/write_size.hpp"
+#include "actors/data/entry_proposer.hpp"
 #include "actors/data/write_split.hpp"
 #include "actors/data/write_throttle.hpp"
 #include "actors/protocol/collection_files.hpp"
-#include "actors/runtime/ask_actor.hpp"
 #include "base/checksum.hpp"
 #include "base/text_out.hpp"
-#include "base/uuid.hpp"
 #include "storage/apply/embedding_usage.hpp"
-#include "storage/apply/rehearsal.hpp"
 #include "storage/apply/snapshot_task.hpp"
-#include "storage/apply/staged_writer.hpp"
-#include "storage/format_gate.hpp"
 #include "storage/kv/value_sharing.hpp"
 #include "storage/log/entry_codec.hpp"
 
@@ -36,6 +29,7 @@ class collection_state final : public collection_actor::base, public tenanted {
         group_(std::move(group)),
         record_(std::move(record)),
         shards_(this, node, group_, record_),
+        proposer_(this, node, group_, record_),
         throttle_(*node.memory) {}
 
   behavior_type make_behavior() override {
@@ -44,7 +38,7 @@ class collection_state final : public collection_actor::base, public tenanted {
         [this](const write_points& m) {
           auto promise = make_response_promise<write_reply>();
           if (!restoring_ && record_->is_indexed() && std::ranges::none_of(m.command->ops, holds_one_of<snapshot_task_op, delete_snapshot_op, filter_write_op>)) shards_.preload(m.who);
-          write_within_budget(m.command, promise);
+          proposer_.count_replaced_chunks(m.who, m.command, [this, command = m.command, promise] { write_within_budget(command, promise); });
           return promise;
         },
         [this](const hold_points& m) -> result<bool> { return hold(m.ms); },
@@ -142,7 +136,7 @@ class collection_state final : public collection_actor::base, public tenanted {
       const auto* task = std::get_if<snapshot_task_op>(&op);
       return is_about_points(op) || holds_one_of<replace_collection_op>(op) || (task && task->what < snapshot_task_op::action::step);
     };
-    const bool queues = (staging_ || (locked_ && record_->has_staged_write())) && std::ranges::any_of(command->ops, needs_lock);
+    const bool queues = (proposer_.is_staging() || (locked_ && record_->has_staged_write())) && std::ranges::any_of(command->ops, needs_lock);
     if (queues || ((is_held_ || locked || record_->spread) && std::ranges::any_of(command->ops, is_about_points))) {
       if (!record_->spread) {
         held_.emplace_back(command, promise);
@@ -170,7 +164,7 @@ class collection_state final : public collection_actor::base, public tenanted {
     entry.limits = command->limits;
     const bool growing = grows(command->ops);
     const bool restores = begins_restore(command->ops);
-    if (restores && encoding_ > 0) {  // it would overtake those writes, and apply would refuse them; its proposer retries
+    if (restores && proposer_.is_encoding()) {  // it would overtake those writes, and apply would refuse them; its proposer retries
       write_outcome busy;
       busy.code = ec::not_ready;
       busy.message = snapshot_task_running;
@@ -180,7 +174,7 @@ class collection_state final : public collection_actor::base, public tenanted {
     restores_proposed_ += restores;
     const bool replay_only = command->replay_only;
     const bool large = command->large && !restores;
-    const bool staged = !replay_only && needs_staging(command->ops);
+    const bool staged = !replay_only && proposer_.needs_staging(*command);
     const auto on_proposed = std::move(command->on_proposed);
     const auto embedded = std::move(command->embedded);
     auto split = split_write(std::move(*command), record_->config.shard_count);
@@ -194,89 +188,22 @@ class collection_state final : public collection_actor::base, public tenanted {
     else
       entry.parts = std::move(split.parts);
     ++writing_;
-    if (staged) return stage(std::move(entry), growing, std::move(split.places), std::move(promise));
-    if (large) return encode_on_pool(std::move(entry), growing, std::move(split.places), std::move(promise));
-    send_entry(encode_entry(entry), growing, answer_to(std::move(split.places), std::move(promise), restores));
+    auto answer = answer_to(std::move(split.places), std::move(promise), restores);
+    if (staged) return stage(std::move(entry), growing, std::move(answer));
+    if (large) return proposer_.encode_and_send(std::move(entry), growing, std::move(answer));
+    proposer_.send(encode_entry(entry), growing, answer);
     if (on_proposed) on_proposed();
   }
 
-  bool needs_staging(const std::vector<operation>& ops) const {
-    static constexpr std::uint64_t guessed_bytes_max = 64 << 10;
-    if (record_->task || record_->aside()) return false;
-    const auto point_bytes = [this] {
-      const auto account = node_.accounts.find(record_->owner).value_or(tenant_record{});
-      const auto mean = (account.now.bytes - account.now.graph.bytes - account.backup_bytes) / std::max<std::uint64_t>(1, account.now.points);
-      return std::max(sizeof(float) * record_->config.dimension, record_->config.is_graph() ? 0 : std::min(mean, guessed_bytes_max));
-    };
-    return exceeds_one_entry(ops, point_bytes, node_.bounds_entries()) && can_be_staged(ops) && node_.all_speak(format_gate::release_0_3);
-  }
-
-  /// False if neither will be called.
-  bool run_in_bulk(std::function<void()> work, std::function<void()> done) {
-    auto both = [self = collection_actor(this), work = std::move(work), then = std::make_shared<std::function<void()>>(std::move(done))] {
-      try {
-        work();
-      } catch (const std::exception&) {  // NOLINT(bugprone-empty-catch): the result stays empty, which says so
-      }
-      caf::anon_send(self, go_on{then});
-    };
-    return node_.rt.submit(work_class::bulk, record_->owner, std::move(both)).has_value();
-  }
-
-  staging_host host() {
-    return {node_.kv, node_.time,
-            [this](std::string entry, bool growing, write_answer then) {
-              send_entry(std::move(entry), growing, [this, then = std::move(then)](write_reply reply) {
-                ++staged_answers_;
-                then(std::move(reply));
-              });
-            },
-            [this](auto work, auto done) { return run_in_bulk(std::move(work), std::move(done)); },
-            [this](auto pause, auto done) { delayed_send(this, pause, go_on{std::make_shared<std::function<void()>>(std::move(done))}); }};
-  }
-
-  void stage(log_entry entry, bool growing, std::vector<std::size_t> order, write_promise promise) {
-    staging_ = true;
-    ++node_.index.staged_writes;
-    const auto attempt = std::bit_cast<std::array<std::uint64_t, 2>>(random_uuid_v4())[0];
-    write_in_stages(host(), std::move(entry), growing, attempt, [this, answer = answer_to(std::move(order), std::move(promise), false)](write_reply reply) {
-      staging_ = false;
+  void stage(log_entry entry, bool growing, write_answer answer) {
+    proposer_.stage(std::move(entry), growing, [this, answer = std::move(answer)](write_reply reply) {
       if (!is_held_) hold(0);
       answer(std::move(reply));
     });
   }
 
-  /// A staged write whose node has failed is finished, or its lock ended, by those who wait for it.
   void watch_lock() {
-    constexpr std::chrono::milliseconds interval(500);
-    if (!locked_ || !record_->has_staged_write() || std::exchange(watches_lock_, true)) return;
-    const auto again = [this](const write_reply&) {
-      watches_lock_ = false;
-      if (!held_.empty() || writing_ > 0) watch_lock();
-    };
-    host().after(interval, [this, again, answers = staged_answers_] {
-      if (!locked_ || !record_->has_staged_write() || staged_answers_ != answers) return again(write_outcome{});
-      roll_forward(host(), record_->owner, record_->id, again);
-    });
-  }
-
-  void encode_on_pool(log_entry entry, bool growing, std::vector<std::size_t> order, write_promise promise) {
-    const auto bytes = std::make_shared<std::string>();
-    const auto then = [this, bytes, growing, answer = answer_to(std::move(order), std::move(promise), false)] {
-      --encoding_;
-      send_entry(std::move(*bytes), growing, answer);
-    };
-    ++encoding_;
-    const auto whole = std::make_shared<log_entry>(std::move(entry));
-    if (!run_in_bulk([whole, bytes] { *bytes = encode_entry(std::exchange(*whole, {})); }, then)) then();
-  }
-
-  /// `entry` is empty if it could not be encoded.
-  void send_entry(std::string entry, bool growing, const write_answer& then) {
-    if (entry.empty()) return then(failure(ec::not_ready, "The node is stopping or overloaded; nothing was written"));
-    ask_actor<write_outcome>(
-        this, group_, propose{record_->owner, std::make_shared<std::string>(std::move(entry)), growing}, inner_deadline_ms,
-        [then](write_outcome& outcome) { then(std::move(outcome)); }, [then](const failure& why) { then(why); });
+    if (locked_) proposer_.watch_lock([this] { return locked_ && (!held_.empty() || writing_ > 0); });
   }
 
   write_answer answer_to(std::vector<std::size_t> order, write_promise promise, bool restores) {
@@ -289,7 +216,7 @@ class collection_state final : public collection_actor::base, public tenanted {
       }
       // The first attempt of a repeated request may be the staged write that no view shows yet.
       if (reply && reply->repeated && locked_ && record_->writing()) {
-        return roll_forward(host(), record_->owner, record_->id, [this, promise, restores, reply](const write_reply& last) {
+        return proposer_.finish_task([this, promise, restores, reply](const write_reply& last) {
           settle(promise, last ? reply : last, restores);
         });
       }
@@ -351,15 +278,12 @@ class collection_state final : public collection_actor::base, public tenanted {
   replication_group_actor group_;
   std::shared_ptr<const collection_record> record_;
   collection_shards shards_;
+  entry_proposer proposer_;
   write_throttle throttle_;
   bool dropped_ = false;
   bool is_held_ = false;
   bool restoring_ = record_->restoring() && !record_->writing();  ///< no shard can load for long
   bool locked_ = record_->locked();        ///< writes of points are held
-  bool staging_ = false;                   ///< likewise, behind this node's staged write
-  bool watches_lock_ = false;
-  std::uint64_t staged_answers_ = 0;  ///< while it grows, this node is at work on the lock
-  std::size_t encoding_ = 0;               ///< writes that are not proposed yet
   std::size_t restores_proposed_ = 0;      ///< apply would refuse a write that followed one
   std::uint64_t holds_ = 0;  ///< so far
   std::vector<std::pair<std::shared_ptr<write_command>, write_promise>> held_;  ///< as many as the tenant may have in flight

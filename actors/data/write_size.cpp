@@ -41,12 +41,12 @@ struct write_measure {
 
 }  // namespace
 
-bool exceeds_one_entry(const std::vector<operation>& ops, function_ref<std::uint64_t()> point_bytes,
-                       bool has_neighbours) {
+bool exceeds_one_entry(const write_command& command, function_ref<std::uint64_t()> point_bytes, bool has_neighbours) {
   constexpr holding shared_max{512, std::uint64_t{1} << 20};
   constexpr std::uint64_t unshared_bytes_max = std::uint64_t{16} << 20;
   write_measure measure;
-  for (const auto& op : ops) std::visit(measure, op);
+  for (const auto& op : command.ops) std::visit(measure, op);
+  measure.add_stored(command.replaced_chunks);
   // What no entry could hold is refused as one: staging does not raise the limit of a write.
   if (measure.all.points < 2 || measure.all.bytes > limits::log_entry_bytes_max) return false;
   if (measure.stored > 0) measure.all.bytes += measure.stored * point_bytes();

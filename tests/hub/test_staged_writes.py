@@ -130,6 +130,23 @@ def test_a_killed_node_has_all_or_nothing(start_world):
     assert client.ok("GET", "/cluster/usage")["vectors"] == COUNT
 
 
+@pytest.mark.parametrize("change", ["replace", "delete"])
+def test_a_small_request_about_a_text_of_many_chunks(start_world, change):
+    world, client = shared(start_world)
+    text = {"collection": "texts", "id": "long", "chunk_size": 64, "chunk_overlap": 0}
+    client.ok("POST", "/collections", {"name": "texts", "dimension": 8, "embedding_provider": "bm25"})
+    chunks = client.ok("POST", "/insert", {**text, "text": " ".join(f"word{n}" for n in range(6000))})["vector_ids"]
+    assert len(chunks) > 512
+    before = metric(world.service(), STAGED)
+    for _ in range(2):
+        if change == "replace":
+            client.ok("POST", "/insert", {**text, "text": "short"})
+        else:
+            client.ok("POST", "/batch_delete", {"collection": "texts", "ids": ["long"]})
+        assert metric(world.service(), STAGED) == before + 1
+    assert client.ok("GET", "/collections/texts")["vector_count"] == (change == "replace")
+
+
 def test_a_graph_commit(start_world):
     world, client = shared(start_world)
     create = "UNWIND range(1, 2000) AS n CREATE (:A {n: n})-[:TO]->(:B {n: n})"

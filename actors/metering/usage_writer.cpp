@@ -66,9 +66,23 @@ std::vector<usage_writer::entry> usage_writer::take_some() {
   if (!format_gate::allows(format_gate::release_0_3)) return keep(std::move(lines));
   // Followers' applies, and builds, come without a request.
   for (const auto& tenant : rt_.internal_scheduler().take_busy_tenants())
-    if (!tenant.is_nil() && !is_annex(tenant) && std::ranges::find(lines, tenant, &count_reads_op::line::tenant) == lines.end())
+    if (is_annex(tenant))
+      find_payer(tenant);
+    else if (!tenant.is_nil() && std::ranges::find(lines, tenant, &count_reads_op::line::tenant) == lines.end())
       lines.push_back({tenant});
   return keep(std::move(lines));
+}
+
+/// A shard's leader learns the owner from its calls. A follower has only the accounts, and looks again after more work.
+void usage_writer::find_payer(const tenant_id& annex) {
+  const auto& groups = book_.groups();
+  const auto group = groups.home_of(annex).id;
+  std::optional<tenant_id> payer;
+  accounts_.each([&](const tenant_id& owner, const tenant_record& account) {
+    if ((account.annexes >> group.value & 1) != 0 && annex_of(owner, group, groups.hashed()) == annex) payer = owner;
+  });
+  if (payer) rt_.internal_scheduler().charge_to(annex, *payer);
+  rt_.internal_scheduler().take_total_cpu_us(annex);
 }
 
 std::vector<usage_writer::entry> usage_writer::take_one(const tenant_id& tenant) {

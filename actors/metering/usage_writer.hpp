@@ -38,6 +38,7 @@ class usage_writer {
   boost::asio::awaitable<void> beat();
   /// One for each group that has some; empty when nothing was counted.
   std::vector<entry> take_some();
+  void find_payer(const tenant_id& annex);
   std::vector<entry> take_one(const tenant_id& tenant);
   std::vector<entry> keep(std::vector<count_reads_op::line> lines);
   std::vector<entry> kept() const;

@@ -7,8 +7,21 @@
 #include "actors/protocol/peer_wire.hpp"
 #include "actors/runtime/jobs.hpp"
 #include "base/codec.hpp"
+#include "storage/apply/account.hpp"
+#include "storage/apply/annex.hpp"
 
 namespace waggle {
+
+tenant_cost tenant_costs::cost_of(const tenant_id& tenant) const {
+  tenant_cost sum{metrics_.memory_of(tenant), disk_bytes(tenant)};
+  for (const auto& group : groups_) {
+    const auto annex = annex_of(tenant, group.id, groups_.hashed());
+    if (const auto account = load_account(write_overlay(node_.kv), annex); !account || !*account) continue;
+    sum.memory_bytes += metrics_.memory_of(annex);
+    sum.disk_bytes += disk_bytes(annex);
+  }
+  return sum;
+}
 
 std::uint64_t tenant_costs::disk_bytes(const tenant_id& tenant) const {
   auto bytes = node_.kv.approximate_bytes(tenant);
@@ -28,8 +41,9 @@ boost::asio::awaitable<result<std::string>> tenant_costs::answer(std::string que
     std::string out;
     byte_writer w(out);
     for (const auto& tenant : *tenants) {
-      w.fixed(metrics_.memory_of(tenant));
-      w.fixed(disk_bytes(tenant));
+      const auto cost = cost_of(tenant);
+      w.fixed(cost.memory_bytes);
+      w.fixed(cost.disk_bytes);
     }
     return out;
   };
@@ -57,7 +71,7 @@ metric_family::listed tenant_costs::disk_series() {
   auto measure = [this, tenants = std::move(tenants)] {
     const auto began_us = system_clock().steady_us();
     std::map<tenant_id, std::uint64_t> found;
-    for (const auto& tenant : tenants) found.emplace(tenant, disk_bytes(tenant));
+    for (const auto& tenant : tenants) found.emplace(tenant, cost_of(tenant).disk_bytes);
     const auto ended_us = system_clock().steady_us();
     const std::lock_guard guard(lock_);
     measured_ = std::move(found);

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "actors/metering/tenant_metrics.hpp"
+#include "actors/protocol/groups.hpp"
 #include "actors/protocol/services.hpp"
 
 namespace waggle {
@@ -17,7 +18,8 @@ struct tenant_cost {
 
 class tenant_costs {
  public:
-  tenant_costs(node_services& node, const rest::tenant_metrics& metrics) : node_(node), metrics_(metrics) {}
+  tenant_costs(node_services& node, const group_set& groups, const rest::tenant_metrics& metrics)
+      : node_(node), groups_(groups), metrics_(metrics) {}
 
   /// Answers a list of tenants (`peer_wire::write_tenants`) with what `add_costs` reads.
   boost::asio::awaitable<result<std::string>> answer(std::string question) const;
@@ -29,10 +31,12 @@ class tenant_costs {
   metric_family::listed disk_series();
 
  private:
-  /// Blocks.
+  /// With its annexes. It blocks, as the next does.
+  tenant_cost cost_of(const tenant_id& tenant) const;
   std::uint64_t disk_bytes(const tenant_id& tenant) const;
 
   node_services& node_;
+  const group_set& groups_;
   const rest::tenant_metrics& metrics_;
   std::mutex lock_;
   std::map<tenant_id, std::uint64_t> measured_;

@@ -310,7 +310,7 @@ result<void> node::start_actors() {
                                                                  data_->usage->writer, state_.node_id, *data_->jobs, *data_->grants});
   tenant_metrics_ = std::make_unique<rest::tenant_metrics>(
       config_.metrics, [rt = runtime_.get()](const tenant_id& tenant) { return rt->spent(tenant); });
-  tenancy_->costs = std::make_unique<tenant_costs>(*services_, *tenant_metrics_);
+  tenancy_->costs = std::make_unique<tenant_costs>(*services_, *groups_, *tenant_metrics_);
   index_.resized = [counts = tenant_metrics_.get()](const tenant_id& tenant, std::int64_t by) { counts->memory_changed(tenant, by); };
   return {};
 }

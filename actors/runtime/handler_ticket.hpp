@@ -6,8 +6,8 @@
 #include <string_view>
 #include <utility>
 
-#include "actors/runtime/crowding.hpp"
 #include "actors/runtime/request_cost.hpp"
+#include "actors/runtime/round_budget.hpp"
 #include "actors/runtime/runtime.hpp"
 #include "actors/runtime/tenant_strand.hpp"
 #include "base/clock.hpp"
@@ -23,8 +23,7 @@ class handler_ticket {
     const auto now_us = system_clock().steady_us();
     rt.activity().note(tenant, now_us);
     const auto cost = cost_of_handler(function, input_bytes);
-    queued_ = cost == handler_cost::huge ||
-              (rt.activity().is_shared(now_us) && (cost != handler_cost::light || crowds_worker(tenant, now_us)));
+    queued_ = cost == handler_cost::huge || (cost != handler_cost::light && rt.activity().is_shared(now_us));
     options_.in_bulk = cost == handler_cost::huge || (cost == handler_cost::heavy && !tenant.is_nil());
   }
   handler_ticket(const handler_ticket&) = delete;
@@ -50,6 +49,8 @@ class handler_ticket {
     std::optional<T> out;
     auto running = run_on_strand(rt_, options_, store<T>(std::move(handler), out));
     co_await std::move(running);
+    // A pool ends many handlers in one time slice, and each has a response to send.
+    if (!fits_round(options_.tenant)) co_await next_round(options_.tenant);
     co_return std::move(*out);
   }
 

@@ -202,6 +202,8 @@ boost::asio::awaitable<http_response> pipeline::answer_once(http_request& reques
   if (!match.found || !ops::is_log_in(match.found->function) || !is_open(match)) {
     principal_ptr shown;
     auto who = co_await identify(request, shown);
+    const auto owner = who ? (*who)->tenant.value_or(tenant_id()) : tenant_id();
+    if (db_.rt().activity().is_shared() && !fits_round(owner)) co_await next_round(owner);
     if (shown && !who && who.error().code == ec::ip_denied) {
       outcome.who = std::move(shown);
       co_return refuse(who.error(), request, match, outcome);

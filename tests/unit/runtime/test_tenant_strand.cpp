@@ -1,3 +1,6 @@
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/detached.hpp>
+
 #include "actors/runtime/async_event.hpp"
 #include "actors/runtime/handler_ticket.hpp"
 #include "actors/runtime/lanes.hpp"
@@ -75,18 +78,23 @@ TEST_CASE("tenant strand: beside a neighbour a handler runs where its size says,
   CHECK(rt.spent(tenant(1)).cpu_us == 0);
 }
 
-TEST_CASE("tenant strand: a tenant that fills a long round of the worker is queued for a second, and no other") {
+TEST_CASE("round budget: a tenant's sessions go on in order, and another's passes them") {
   runtime rt(small(1));
-  const auto rounds = [&]() -> boost::asio::awaitable<bool> {
-    const auto began_us = waggle::system_clock().steady_us();
-    for (int i = 0; i < 20; ++i) CHECK_FALSE(crowds_worker(tenant(i < 2 ? 2 : 1), began_us));
-    burn(std::chrono::milliseconds(2));
-    co_await waggle::sleep_for(std::chrono::milliseconds(1));
-    CHECK(crowds_worker(tenant(1), began_us));
-    CHECK_FALSE(crowds_worker(tenant(2), began_us));
-    co_return crowds_worker(tenant(1), waggle::system_clock().steady_us() + 1'000'000);
+  std::vector<int> arrivals{0, 1, 2, 3, 4, 5, -1}, served;
+  const auto session = [&served](int n) -> boost::asio::awaitable<void> {
+    const auto owner = tenant(n < 0 ? 2 : 1);
+    if (!fits_round(owner)) co_await next_round(owner);
+    burn(std::chrono::milliseconds(1));
+    served.push_back(n);
   };
-  CHECK_FALSE(on_worker(rt, 0, rounds()));
+  const auto all = [&]() -> boost::asio::awaitable<bool> {
+    const auto home = co_await boost::asio::this_coro::executor;
+    for (const int n : arrivals) boost::asio::co_spawn(home, session(n), boost::asio::detached);
+    while (served.size() < arrivals.size()) co_await waggle::sleep_for(std::chrono::milliseconds(1));
+    co_return fits_round(tenant(3));
+  };
+  CHECK(on_worker(rt, 0, all()));
+  CHECK((served == std::vector{0, -1, 1, 2, 3, 4, 5}));
 }
 
 TEST_CASE("tenant strand: its coroutines never overlap, and can await actors, jobs and pools") {

@@ -63,7 +63,8 @@ void entry_proposer::encode_and_send(log_entry entry, bool grows, write_answer t
   };
   ++encoding_;
   const auto whole = std::make_shared<log_entry>(std::move(entry));
-  if (!run_in(work_class::bulk, [whole, bytes] { *bytes = encode_entry(std::exchange(*whole, {})); }, encoded)) encoded();
+  if (!run_in(work_class::bulk, [whole, bytes] { *bytes = encode_entry(std::exchange(*whole, {})); }, encoded))
+    encoded();
 }
 
 void entry_proposer::stage(log_entry entry, bool grows, write_answer then) {

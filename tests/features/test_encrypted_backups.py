@@ -215,6 +215,7 @@ def test_a_cluster_backup_needs_only_one_of_the_nodes_master_keys(tmp_path, shar
         def node(self, options, settings=None):
             node = super().node(options, settings)
             node.settings |= new_master_key(node.directory / "master.key")
+            node.settings["cluster.groups"] = 6  # each node leads two, so one with tenants
             if self.inherited:
                 node.settings |= self.inherited.pop()
             elif not shared:

@@ -8,14 +8,17 @@
 
 namespace waggle {
 
-result<delta_queue::progress> delta_queue::entry::apply(shard_core& core, seq_no loaded_to, std::size_t& room) {
+result<delta_queue::progress> delta_queue::entry::apply(shard_core& core, seq_no loaded_to, std::size_t& room,
+                                                        bool stops_at_large_row) {
   constexpr std::size_t payload_weight = 32;  // its words are indexed
   constexpr std::size_t delete_weight = 128;
+  constexpr std::size_t large_payload_bytes = std::size_t{16} << 10;
   if (needs_reload(loaded_to)) return progress::reload;
   for (; rows_taken < delta->rows.size(); ++rows_taken) {
     if (room == 0) return progress::partial;
     auto& next = delta->rows[rows_taken];
     if (next.seq <= loaded_to) continue;
+    if (stops_at_large_row && next.data.payload.size() > large_payload_bytes) return progress::large_row;
     room -= std::min(room, sizeof next + next.data.vector.size() * sizeof(float) +
                                payload_weight * next.data.payload.size() + point_vectors(next.data).named_bytes());
     if (auto done = core.insert(std::move(next)); !done) return done.error();
@@ -48,8 +51,18 @@ bool delta_queue::needs_reload(seq_no loaded_to) const {
   return std::ranges::any_of(entries_, [loaded_to](const entry& one) { return one.needs_reload(loaded_to); });
 }
 
-result<delta_queue::progress> delta_queue::apply_front(shard_core& core, seq_no loaded_to, std::size_t& room) {
-  return entries_.front().apply(core, loaded_to, room);
+result<delta_queue::progress> delta_queue::apply_front(shard_core& core, seq_no loaded_to, std::size_t& room,
+                                                       bool stops_at_large_row) {
+  if (const auto inserted = std::exchange(large_row_, nullptr); inserted && !*inserted) return inserted->error();
+  return entries_.front().apply(core, loaded_to, room, stops_at_large_row);
+}
+
+std::function<void()> delta_queue::take_large_row(std::shared_ptr<shard_core> core) {
+  auto& first = entries_.front();
+  large_row_ = std::make_shared<result<void>>(failure::internal("a large row was not inserted"));
+  return [core = std::move(core), delta = first.delta, at = first.rows_taken++, inserted = large_row_] {
+    *inserted = core->insert(std::move(delta->rows[at]));
+  };
 }
 
 void delta_queue::finish_front(function_ref<void()> publish) {
@@ -74,7 +87,7 @@ result<void> delta_queue::apply_all(shard_core& core, seq_no loaded_to) {
   result<void> status;
   for (auto& one : entries_) {
     auto room = std::numeric_limits<std::size_t>::max();
-    if (const auto done = one.apply(core, loaded_to, room); !done) status = done.error();
+    if (const auto done = one.apply(core, loaded_to, room, false); !done) status = done.error();
   }
   return status;
 }

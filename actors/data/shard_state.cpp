@@ -9,6 +9,7 @@
 #include "actors/data/shard_builder.hpp"
 #include "actors/data/shard_figures.hpp"
 #include "actors/runtime/ask_actor.hpp"
+#include "actors/runtime/suspend_actor.hpp"
 #include "base/log.hpp"
 #include "storage/apply/snapshot_task.hpp"
 #include "storage/kv/damage_registry.hpp"
@@ -259,13 +260,14 @@ class shard_state final : public shard_actor::base, public tenanted {
   void take_rows() {
     std::size_t room = limits::shard_turn_bytes_max;
     while (phase_ == phase::awake && !coming_.empty()) {
-      const auto applied = coming_.apply_front(*core_, loaded_to_, room);
+      const auto applied = coming_.apply_front(*core_, loaded_to_, room, node_.bounds_entries());
       if (reload_if_damaged()) return;
       if (!applied) {
         diverged(applied.error());
         return load();
       }
       if (*applied == delta_queue::progress::partial) return send(this, take_more_rows{});
+      if (*applied == delta_queue::progress::large_row) return suspend_for(*this, node_.rt, work_class::bulk, key_.owner, coming_.take_large_row(core_), [this] { take_rows(); });
       if (*applied == delta_queue::progress::reload) return reload();
       coming_.finish_front([this] { publish(); });
       look();
@@ -462,7 +464,7 @@ class shard_state final : public shard_actor::base, public tenanted {
   const shard_key key_;
   std::shared_ptr<view_cell> cell_;
   phase phase_ = phase::asleep;
-  std::unique_ptr<shard_core> core_;
+  std::shared_ptr<shard_core> core_;
   shard_figures figures_;
   seq_no loaded_to_;
   std::size_t staged_rows_ = 0;  ///< of the write whose deltas are arriving

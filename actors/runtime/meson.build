@@ -1,6 +1,6 @@
 runtime_lib = static_library('waggle_runtime',
   custom_target(kwargs: hot_unit, output: 'runtime.unity.cpp', input: [
-    'actor_clock.cpp', 'ask.cpp', 'completion.cpp', 'round_budget.cpp', 'direct_call.cpp', 'fair_queue.cpp', 'request_cost.cpp',
+    'actor_clock.cpp', 'ask.cpp', 'completion.cpp', 'round_budget.cpp', 'suspend_actor.cpp', 'direct_call.cpp', 'fair_queue.cpp', 'request_cost.cpp',
     'ready_queue.cpp', 'reply_port.cpp', 'runtime.cpp', 'scheduler.cpp', 'scheduling_classes.cpp', 'spare_memory.cpp',
     'tenant_strand.cpp', 'thread_pool.cpp']),
   custom_target(kwargs: async_unit, output: 'tasks.unity.cpp', input: [

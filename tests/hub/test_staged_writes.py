@@ -147,6 +147,16 @@ def test_a_small_request_about_a_text_of_many_chunks(start_world, change):
     assert client.ok("GET", "/collections/texts")["vector_count"] == (change == "replace")
 
 
+def test_large_rows_among_small_ones_are_searchable_at_once(start_world):
+    _, client = shared(start_world)
+    for turn in range(3):
+        texts = [f"turn{turn} row{n} " + "filler " * (10_000 * (n % 2)) for n in range(6)]
+        rows = [{"id": n, "vector": [n, 1], "payload": {"content": text}} for n, text in enumerate(texts)]
+        client.ok("POST", f"{DOCS}/points", {"points": rows})
+        found = client.ok("POST", f"{DOCS}/search/text", {"query": f"turn{turn}", "limit": 10})["results"]
+        assert sorted(int(hit["id"]) for hit in found) == list(range(6))
+
+
 def test_a_graph_commit(start_world):
     world, client = shared(start_world)
     create = "UNWIND range(1, 2000) AS n CREATE (:A {n: n})-[:TO]->(:B {n: n})"

@@ -29,7 +29,7 @@ def helper_priorities(node):
         with contextlib.suppress(OSError):
             name, fields = stat.read_text().split("(", 1)[1].rsplit(")", 1)
             by_name.setdefault(name, []).append(int(fields.split()[16]))
-    return [nice for name, values in by_name.items() if name.startswith("build-") for nice in values[1:]]
+    return [nice for name, values in by_name.items() if name.startswith("background-") for nice in values[1:]]
 
 
 def encryption(folder):

@@ -23,7 +23,8 @@ class handler_ticket {
     const auto now_us = system_clock().steady_us();
     rt.activity().note(tenant, now_us);
     const auto cost = cost_of_handler(function, input_bytes);
-    queued_ = cost == handler_cost::huge || (cost != handler_cost::light && rt.activity().is_shared(now_us));
+    queued_ = cost == handler_cost::huge ||
+              (rt.activity().is_shared(now_us) && (cost != handler_cost::light || crowds_round(tenant)));
     options_.in_bulk = cost == handler_cost::huge || (cost == handler_cost::heavy && !tenant.is_nil());
   }
   handler_ticket(const handler_ticket&) = delete;

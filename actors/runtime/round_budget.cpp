@@ -22,6 +22,7 @@ class worker_round {
   struct sender {
     tenant_id tenant;
     std::int64_t began_us = 0;  ///< with its first session of this round
+    bool crowds = false;
     std::list<std::unique_ptr<job>> waiting = {};
   };
 
@@ -73,9 +74,15 @@ bool fits_round(const tenant_id& tenant) {
   return own.waiting.empty() && now_us - own.began_us < round_budget_us;
 }
 
+bool crowds_round(const tenant_id& tenant) {
+  auto* self = worker::current();
+  return self != nullptr && worker_round::of(*self).sender_of(tenant, system_clock().steady_us()).crowds;
+}
+
 boost::asio::awaitable<void> next_round(const tenant_id& tenant) {
   const auto wait = [tenant](auto session) {
     auto& own = worker_round::of(*worker::current()).sender_of(tenant, system_clock().steady_us());
+    own.crowds = true;
     own.waiting.push_back(std::make_unique<job_of<decltype(session)>>(std::move(session)));
   };
   return boost::asio::async_initiate<const boost::asio::use_awaitable_t<>&, void()>(wait, boost::asio::use_awaitable);

@@ -85,6 +85,7 @@ TEST_CASE("round budget: a tenant's sessions go on in order, and another's passe
     const auto owner = tenant(n < 0 ? 2 : 1);
     if (!fits_round(owner)) co_await next_round(owner);
     burn(std::chrono::milliseconds(1));
+    CHECK(crowds_round(owner) == (n > 0));
     served.push_back(n);
   };
   const auto all = [&]() -> boost::asio::awaitable<bool> {

@@ -22,6 +22,9 @@ def test_remote_shards_verify_and_every_node_is_scrubbed(make_cluster):
         for path in segments(node):
             os.truncate(path, 0)
     assert count(client, "year", 2025) == 300
+    # A count may be answered from memory. A search reads every shard's file, which is then written again.
+    found = client.ok("POST", f"{DOCS}/search", {"vector": [1] * 16, "limit": 300})["results"]
+    assert [hit["payload"]["year"] for hit in found] == [2025] * 300
 
     client.seal("docs")
     damaged = {str(path) for node in cluster.nodes for n in range(20) for path in change_year(node, n)}

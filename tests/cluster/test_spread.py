@@ -50,7 +50,9 @@ def test_each_node_holds_its_share_and_none_when_it_is_deleted(company):
     groups = make_spread(cluster, client, "large", 3)
     assert sorted(groups) == ["1", "2", "3"]
     marks = [f"mark-{secrets.token_hex(8)}" for _ in range(60)]
-    client.ok("POST", "/collections/large/points?write_concern=all", {"points": [{"id": mark, "vector": [1, 1]} for mark in marks]})
+    # The tenant's own group remembers the ids of a request with a request id, which forwarding adds too.
+    points = [{"id": n, "vector": [1, 1], "payload": {"mark": mark}} for n, mark in enumerate(marks)]
+    assert client.post("/collections/large/points?write_concern=all", {"points": points}, headers={"X-Waggle-Request-Id": "marks"}).status == 200
     files = [b"".join(path.read_bytes() for path in (node.data_dir / "_node" / "kv").glob("*.log")) for node in cluster.nodes]
     assert {sum(mark.encode() in data for data in files) for mark in marks} == {2}
     assert all(any(mark.encode() not in data for mark in marks) for data in files)

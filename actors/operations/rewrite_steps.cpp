@@ -3,10 +3,20 @@
 #include <map>
 
 namespace waggle::ops {
+namespace {
+std::size_t memory_of(std::string_view id) {
+  constexpr std::size_t map_entry_bytes = 80;
+  return map_entry_bytes + id.size();
+}
+}  // namespace
 
 std::string rewrite_steps::next_name() {
   // The other rewrites leave the request's own id to the entry that marks them as complete.
   return (of_listed_payloads_ ? "" : "rewrite") + step_of(next_++);
+}
+
+void rewrite_steps::add_written(std::string_view id) {
+  if (written_[std::string(id)]++ == 0) written_bytes_ += memory_of(id);
 }
 
 void rewrite_steps::remove_written(pending_rewrites& pending, std::size_t from) {
@@ -14,7 +24,10 @@ void rewrite_steps::remove_written(pending_rewrites& pending, std::size_t from) 
   auto kept = from;
   for (auto at = from; at < pending.ids.size(); ++at) {
     if (const auto found = written_.find(pending.ids[at]); found != written_.end()) {
-      if (--found->second == 0) written_.erase(found);
+      if (--found->second == 0) {
+        written_bytes_ -= memory_of(found->first);
+        written_.erase(found);
+      }
       continue;
     }
     pending.ids[kept].swap(pending.ids[at]);
@@ -32,7 +45,9 @@ reply<std::optional<write_outcome>> rewrite_steps::commit(rewrite_piece& piece, 
   auto done = co_await std::move(writing);
   if (!done) co_return done.error();
   if (auto refused = first_refusal(*done); refused && keyed) co_return *refused;
-  if (keyed && !align(*done, piece, pending)) co_return std::optional<write_outcome>();
+  const bool is_aligned = !keyed || align(*done, piece, pending);
+  if (const auto room = co_await run_.c.scope.reserve_input(written_bytes_); !room) co_return room.error();
+  if (!is_aligned) co_return std::optional<write_outcome>();
   co_return std::optional(std::move(*done));
 }
 
@@ -50,11 +65,11 @@ bool rewrite_steps::align(write_outcome& done, const rewrite_piece& piece, const
   }
   if (!covers_piece && !is_atomic_) {
     for (std::size_t i = 0; i < done.ids.size() && i < done.items.size(); ++i)
-      if (done.items[i].code == ec::ok) ++written_[done.ids[i]];
+      if (done.items[i].code == ec::ok) add_written(done.ids[i]);
     return false;
   }
   for (const auto& [id, item] : others)
-    if (item.code == ec::ok) ++written_[std::string(id)];
+    if (item.code == ec::ok) add_written(id);
   done.items = std::move(items);
   return true;
 }

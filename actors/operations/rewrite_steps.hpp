@@ -3,6 +3,7 @@
 // All attempts number their entries alike. An entry whose number is taken writes nothing and returns the ids that the
 // earlier attempt wrote, so an attempt knows them all before it reaches a new number. Private to this folder.
 #include <string>
+#include <string_view>
 #include <unordered_map>
 #include <vector>
 
@@ -43,6 +44,7 @@ class rewrite_steps {
 
  private:
   bool is_keyed() const { return !run_.c.scope.request_key().empty(); }
+  void add_written(std::string_view id);
   bool align(write_outcome& done, const rewrite_piece& piece, const pending_rewrites& pending);
 
   write_run& run_;
@@ -50,6 +52,7 @@ class rewrite_steps {
   bool in_all_shards_ = false;
   int next_ = 0;
   std::unordered_map<std::string, std::size_t> written_;  ///< how often; a request may list an id twice
+  std::size_t written_bytes_ = 0;                         ///< charged to the request's memory
 };
 
 }  // namespace waggle::ops

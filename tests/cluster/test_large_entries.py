@@ -25,10 +25,10 @@ def test_a_large_batch_keeps_the_leader(make_cluster, megabytes):
     fill_with_noise(client, "docs", 1, 100)
     before = term(leader)
     points = noise_points(range(megabytes * 20), 50_000)
-    # On a busy machine the request may time out before its entry commits. An election would show in the term.
+    # On a busy machine the write may outlast the request's deadline. An election would show in the term.
     for _ in range(5):
         answer = client.post("/collections/docs/points", {"points": points}, headers={"X-Waggle-Request-Id": "large"})
-        if answer.status == 200 or answer.code != "NO_QUORUM":
+        if answer.status != 504:
             break
     assert answer.status == 200, answer
     path = f"/collections/docs/vectors/{points[-1]['id']}?consistency=eventual"

@@ -41,6 +41,22 @@ def test_a_retry_after_a_failover_writes_once(make_cluster):
         assert max(version for _, _, version in stored) == 4000 * (mark + 1)
 
 
+def test_a_write_that_outlasts_its_deadline_goes_on(make_cluster):
+    cluster = make_cluster(**STAGING, **{"cluster.groups": 1})
+    client = cluster.leader().client()
+    client.ok("POST", "/collections", {"name": "docs", "dimension": 2})
+    followers = [node for node in cluster.nodes if node is not cluster.leader()]
+    once = {"X-Waggle-Request-Id": "once"}
+    for attempt in range(30):
+        answer = client.post(POINTS, batch(1), headers={**once, "X-Request-Timeout-Ms": str(int(5 * 1.3**attempt))})
+        if metric(cluster, "waggle_staged_writes_total") > 0:
+            break
+    assert answer.status == 504, answer
+    cluster.wait_until(lambda: len(points_of(followers[0].client())) == 4000)
+    assert client.ok("POST", POINTS, batch(1), once)["inserted"] == 4000
+    assert max(version for _, _, version in cluster.all_agree("docs").values()) == 4000
+
+
 def test_a_distributed_collection(company):
     world = company(**STAGING, **{"cluster.groups": 4, "quotas.defaults.vector_count": 100_000})
     client = world.client("acme")

@@ -45,6 +45,14 @@ std::vector<std::filesystem::path> contents_of(const std::filesystem::path& dire
   return found;
 }
 
+/// The store removes the database itself, since a usage report may open it again at any moment.
+result<void> remove_files_beside_database(const std::filesystem::path& directory) {
+  for (const auto& path : contents_of(directory))
+    if (path.filename() != "kv")
+      if (auto removed = remove_directory(path); !removed) return removed;
+  return {};
+}
+
 result<void> purge(kv_store& kv, const tenant_context& who) {
   // The audit intents of its last writes name collections.
   if (auto drained = kv.journal().drain(kv, std::chrono::seconds(2)); !drained) return drained;
@@ -108,6 +116,10 @@ tenant_keeper::reply<void> tenant_keeper::remove_from_disk(tenant_context who, l
     // have come back since.
     if (const auto guard = guard_of(node.data_dir); guard && !node.kv.has_tenant_keys())
       if (auto gone = guard->keys->destroy(tenant); !gone) return gone;
+    const auto directory = node.data_dir / to_string(tenant);
+    const bool has_database = node.kv.has_tenant_databases();
+    if (is_barred && has_database)  // so that the directory goes with the database
+      if (auto removed = remove_files_beside_database(directory); !removed) return removed;
     if (auto dropped = drop_database(node.kv, tenant, erased_at); !dropped) return dropped;
     // Nobody's erasure waits for another's backup.
     if (const auto now = node.kv.position(); node.kv.is_read_before(now)) {
@@ -115,7 +127,8 @@ tenant_keeper::reply<void> tenant_keeper::remove_from_disk(tenant_context who, l
       tasks_.supervise([this, tenant, now] { return purge_again(tenant, now); });
     }
     if (auto purged = purge(node.kv, who); !purged) return purged;
-    return is_barred ? remove_files(node.data_dir / to_string(tenant)) : result<void>();
+    if (!is_barred) return {};
+    return has_database ? remove_files_beside_database(directory) : remove_files(directory);
   };
   co_return co_await run_in(with_.node.rt, work_class::maintenance, tenant_id{}, std::move(work));
 }

@@ -73,6 +73,13 @@ result<void> state_machine::runner::operator()(const count_reads_op& op) {
       out_.ids.push_back(to_string(line.tenant));
       continue;
     }
+    const bool is_background = line.total_cpu_us != 0 && line.requests + line.searches + line.cpu_us + line.bytes_in + line.bytes_out == 0 && !line.models.any();
+    // The work of an erasure must not bring the tenant's database back.
+    if (is_background && tx_.overlay.tenants_apart()) {
+      const auto dropped = tx_.overlay.get(meta, tenant_route::dropped_key(line.tenant));
+      if (!dropped) return dropped.error();
+      if (*dropped) continue;
+    }
     auto counts = machine_.may_count(tx_, line.tenant);
     if (!counts) return counts.error();
     if (!*counts) continue;
@@ -81,7 +88,7 @@ result<void> state_machine::runner::operator()(const count_reads_op& op) {
     auto& record = **tenant;
     record.now.total.total_cpu_us += line.total_cpu_us;
     // Background work is reported with the tenant's next request, so that an idle tenant has no reports.
-    if (line.total_cpu_us != 0 && line.requests + line.searches + line.cpu_us + line.bytes_in + line.bytes_out == 0 && !line.models.any()) continue;
+    if (is_background) continue;
     record.now.total.search_count += line.searches;
     record.now.total.api_requests += line.requests;
     record.now.total.cpu_us += line.cpu_us;

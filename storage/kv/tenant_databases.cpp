@@ -262,6 +262,7 @@ result<void> tenant_databases::remove_files(const tenant_id& owner) const {
   if (auto removed = remove_directory(directory_of(owner)); !removed) return removed;
   std::error_code unknown;
   const auto parent = directory_of(owner).parent_path();
+  if (fs::remove(parent, unknown)) return sync_directory(opts_.tenants_root);  // only an empty one
   return fs::exists(parent, unknown) ? sync_directory(parent) : result<void>();
 }
 

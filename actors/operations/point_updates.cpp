@@ -104,21 +104,25 @@ result<std::vector<bool>> decide_embeddings(const collection_reader& reader, std
   const bool is_chosen = source == vector_origin::model || source == vector_origin::word_hashes;
   if (embeds_nothing(reader.record()) || source == vector_origin::none) return embeds;
   std::vector<std::string> ids;
-  std::vector<std::size_t> places;
+  std::map<std::string_view, std::vector<std::size_t>> places;  // a point that is listed many times is read once
   for (std::size_t i = 0; i < updates.size(); ++i) {
     if (chunked.contains(updates[i].id) || !new_text_of(updates[i])) continue;
     embeds[i] = is_chosen && updates[i].text;
     if (embeds[i]) continue;
-    ids.push_back(updates[i].id);
-    places.push_back(i);
+    auto& of_point = places[updates[i].id];
+    if (of_point.empty()) ids.push_back(updates[i].id);
+    of_point.push_back(i);
   }
-  auto place = places.begin();
-  const auto decide = [&](const std::string& /*id*/, std::optional<point_record>& stored) {
-    const auto i = *place++;
-    auto text = new_text_of(updates[i]);
-    if (!stored || (!updates[i].text && text == content_in(stored->data.payload))) return true;
-    embeds[i] = source == vector_origin::model || has_word_hashes(stored->data);
-    if (embeds[i]) updates[i].text = std::move(text);
+  const auto decide = [&](const std::string& id, std::optional<point_record>& stored) {
+    if (!stored) return true;
+    const auto content = content_in(stored->data.payload);
+    const bool is_embedded = source == vector_origin::model || has_word_hashes(stored->data);
+    for (const auto i : places[id]) {
+      auto text = new_text_of(updates[i]);
+      if (!updates[i].text && text == content) continue;
+      embeds[i] = is_embedded;
+      if (is_embedded) updates[i].text = std::move(text);
+    }
     return true;
   };
   if (const auto read = reader.get_each(ids, decide, false); !read) return read.error();

@@ -120,7 +120,9 @@ tenant_keeper::reply<void> tenant_keeper::remove_from_disk(tenant_context who, l
     const bool has_database = node.kv.has_tenant_databases();
     if (is_barred && has_database)  // so that the directory goes with the database
       if (auto removed = remove_files_beside_database(directory); !removed) return removed;
-    if (auto dropped = drop_database(node.kv, tenant, erased_at); !dropped) return dropped;
+    // The node that erased the tenant has dropped its database, and it may have a new one.
+    if (is_barred)
+      if (auto dropped = drop_database(node.kv, tenant, erased_at); !dropped) return dropped;
     // Nobody's erasure waits for another's backup.
     if (const auto now = node.kv.position(); node.kv.is_read_before(now)) {
       if (auto noted = write_note(note_of(node, unpurged, tenant, now)); !noted) return noted;
@@ -202,8 +204,9 @@ tenant_keeper::reply<void> tenant_keeper::clean_up_after(tenant_id tenant, stand
   } else {
     end_tenant end{tenant};
     static_cast<void>(co_await tell_directory(std::move(end)));
-    auto remove = [directory, old = *left] {
-      for (const auto& path : old) std::filesystem::remove_all(path);
+    auto remove = [directory, old = *left, has_database = with_.node.kv.has_tenant_databases()] {
+      for (const auto& path : old)
+        if (!has_database || path.filename() != "kv") std::filesystem::remove_all(path);
       std::error_code not_empty;
       std::filesystem::remove(directory, not_empty);
     };

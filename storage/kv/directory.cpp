@@ -20,7 +20,9 @@ result<void> sync_directory(const std::filesystem::path& path) {
 
 result<void> remove_directory(const std::filesystem::path& path) {
   std::error_code failed;
-  std::filesystem::remove_all(path, failed);
+  // `remove_all` stops at a file that another thread has just removed.
+  do std::filesystem::remove_all(path, failed);
+  while (failed == std::errc::no_such_file_or_directory);
   if (failed) return to_failure(failed.value(), "remove " + path.string());
   return {};
 }

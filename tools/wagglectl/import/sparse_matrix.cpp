@@ -149,8 +149,9 @@ result<void> sparse_matrix::read_entries(std::uint64_t row, sparse_entries& out)
   out.clear();
   if (by_rows_)
     if (auto read = read_stored_row(row, out); !read) return read;
-  for (const auto& one : std::ranges::equal_range(sorted_, static_cast<std::uint32_t>(row), {}, &entry::row))
-    out.emplace_back(one.column, one.value);
+  // Not equal_range: clang 14, which builds the fuzzers, cannot compile libstdc++'s subrange.
+  auto one = std::ranges::lower_bound(sorted_, static_cast<std::uint32_t>(row), {}, &entry::row);
+  for (; one != sorted_.end() && one->row == row; ++one) out.emplace_back(one->column, one->value);
   if (out.size() <= limits::sparse_entries_max) add_repeated_indices(out);
   return {};
 }

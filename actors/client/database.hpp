@@ -82,7 +82,7 @@ class database {
                                    std::span<const std::string> texts);
 
   /// CPU work in the tenant's queue; `fn` returns result<T>. It stops at the deadline. What is not done in one turn of a
-  /// worker begins again beside the workers, where the jobs of a tenant with long ones begin: so `fn` may run twice.
+  /// worker, or needs the disk, begins again beside the workers, where the jobs of a tenant with long ones begin: so `fn` may run twice.
   template <class F>
   auto compute(call_context& scope, F fn) -> boost::asio::awaitable<std::invoke_result_t<F&>> {
     using reply = std::invoke_result_t<F&>;
@@ -96,7 +96,7 @@ class database {
       if (left_us <= 0) return failure(ec::deadline_exceeded);
       const auto until = std::chrono::steady_clock::now() + std::chrono::microseconds(std::min(left_us, most_us));
       try {
-        const work_limit limit(until, rt_.stop_flag());
+        const work_limit limit(until, rt_.stop_flag(), most_us != limits::job_turn_us_max);
         return fn();
       } catch (const work_stopped&) {
         stopped = true;

@@ -385,7 +385,7 @@ warm_replicas::reply<void> warm_replicas::fetch(shard_key key, wait_time lag) {
   if (!who || !status->ready || leader == 0) co_return failure(ec::conflict);
   if (!with_.rpc.reaches(leader)) co_return failure(ec::not_ready);
   registry_.set_follows(key, true);
-  auto transfer = std::make_shared<segment_fetch>(replica_of(*who, key), *with_.node.memory);
+  auto transfer = std::make_shared<segment_fetch>(replica_of(*who, key), *with_.node.memory, with_.node.blocks);
   std::string head(1, file_call), request;
   byte_writer w(head);
   write_shard_key(w, key);
@@ -408,7 +408,7 @@ warm_replicas::reply<void> warm_replicas::fetch(shard_key key, wait_time lag) {
     // Under steady writes a follower is behind every new offer, so it has to catch up with this one.
     if (!next && next.error().code == ec::not_ready && !offer.empty() && lag.count() > 0) {
       co_await tasks_.sleep(lag);
-      transfer = std::make_shared<segment_fetch>(replica_of(*who, key), *with_.node.memory);
+      transfer = std::make_shared<segment_fetch>(replica_of(*who, key), *with_.node.memory, with_.node.blocks);
       auto again = step(key.owner, transfer, offer);
       next = co_await std::move(again);
     }

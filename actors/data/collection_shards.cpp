@@ -6,10 +6,10 @@
 #include <string>
 #include <utility>
 
+#include "actors/data/disk_mode.hpp"
 #include "actors/data/shard_state.hpp"
 #include "actors/runtime/ask_actor.hpp"
 #include "base/system_memory.hpp"
-#include "storage/seal/guard.hpp"
 
 namespace waggle {
 namespace {
@@ -114,9 +114,7 @@ void collection_shards::estimate() {
     // If the store fails, so will the load, which reports it.
     const auto held = collection_reader(record, node.kv, node.time, {}).summary();
     load_estimated message;
-    if (held)
-      message.bytes = estimate_load_bytes(record->config, held->counters.points, held->counters.bytes,
-                                          guard_of(node.data_dir).has_value());
+    if (held) message.bytes = estimate_load(node, *record, held->counters);
     caf::anon_send(self, load_estimated(message));
   };
   if (const auto queued = node_.rt.submit(work_class::read, record_->owner, std::move(read)); !queued) {

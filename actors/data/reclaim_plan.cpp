@@ -30,6 +30,22 @@ void unload_largest_tenants(std::vector<reclaim_candidate>& kept, std::uint64_t 
   }
 }
 
+/// Where the indexes of collections in use leave too little room for writes and builds.
+void move_largest_to_disk(std::vector<reclaim_candidate> kept, const memory_budget& budget, reclaim_plan& plan) {
+  constexpr std::uint64_t movable_min = 4 * memory_budget::small_bytes;
+  std::uint64_t leaving = 0;
+  for (const auto& one : plan.unload) leaving += one.bytes;
+  for (const auto& one : kept) leaving += one.pinned ? one.bytes : one.moving / 2;
+  std::ranges::stable_sort(kept, std::greater<>(), &reclaim_candidate::movable);
+  for (const auto& one : kept) {
+    if (budget.used(memory_use::indexes) <= budget.limit() / 8 * 5 + leaving || one.movable < movable_min) return;
+    // An idle one is unloaded instead, as soon as its memory is needed.
+    if (one.pinned || (one.idle_ms >= reclaim_idle_ms && !one.building)) continue;
+    plan.move_to_disk.push_back(one);
+    leaving += one.movable / 2;
+  }
+}
+
 }  // namespace
 
 reclaim_plan plan_reclaim(const memory_budget& budget, memory_demand demand, std::vector<reclaim_candidate> loaded) {
@@ -81,6 +97,7 @@ reclaim_plan plan_reclaim(const memory_budget& budget, memory_demand demand, std
   const auto room = limit + freed + budget.used(memory_use::loads) + budget.used(memory_use::requests) +
                     budget.used(memory_use::responses);
   if (demand.load > 0 && used + demand.load > room) unload_largest_tenants(kept, used + demand.load - room, plan);
+  move_largest_to_disk(std::move(kept), budget, plan);
   return plan;
 }
 

@@ -1,5 +1,5 @@
 #pragma once
-// Which collections to seal and to unload under memory pressure (ADR 0066). Pure.
+// Which collections to seal, to unload and to move to disk under memory pressure (ADR 0066). Pure.
 #include <cstdint>
 #include <vector>
 
@@ -18,6 +18,8 @@ struct reclaim_candidate {
   bool follower = false;  ///< it takes the leader's segment files, so it can neither seal nor slow its writers
   bool pinned = false;    ///< it was recently asked to unload, and has not
   std::int64_t idle_ms = 0, loaded_for_ms = 0;
+  std::uint64_t movable = 0;  ///< of `bytes`: indexes of shards that the node has not moved to disk yet
+  std::uint64_t moving = 0;   ///< of `bytes`: indexes of those that it has, while they are being rebuilt
 };
 
 /// Bytes that the budget has just refused.
@@ -26,7 +28,7 @@ struct memory_demand {
 };
 
 struct reclaim_plan {
-  std::vector<reclaim_candidate> seal, unload;
+  std::vector<reclaim_candidate> seal, unload, move_to_disk;
 };
 
 reclaim_plan plan_reclaim(const memory_budget& budget, memory_demand demand, std::vector<reclaim_candidate> loaded);

@@ -3,11 +3,15 @@
 #include <algorithm>
 #include <cstdlib>
 
+#include "actors/data/disk_mode.hpp"
 #include "actors/data/live_rows.hpp"
 #include "base/codec.hpp"
 #include "base/time_slice.hpp"
 #include "storage/apply/records.hpp"
+#include "storage/schema/collection_schema.hpp"
 #include "storage/seal/guard.hpp"
+#include "storage/segment/segment_file.hpp"
+#include "storage/segment/segment_verify.hpp"
 #include "storage/shard/seal_policy.hpp"
 #include "storage/shard/spill.hpp"
 
@@ -219,17 +223,21 @@ result<bool> segment_fetch::take_offer(std::string_view offer) {
   }
   const auto record = shard_.record();
   if (!record) return failure(ec::not_ready);
-  if (auto reserved = reserve(*record); !reserved) return reserved.error();
+  if (auto reserved = reserve(*record, stored->counters); !reserved) return reserved.error();
   return true;
 }
 
-result<void> segment_fetch::reserve(const collection_record& record) {
+result<void> segment_fetch::reserve(const collection_record& record, const shard_counters& own_size) {
   std::uint64_t bytes = 0, held = 0;
   for (const auto& file : offer_) bytes += file.missing ? file.size : 0;
   if (bytes == 0) return {};
   // An encrypted file is held in memory as a whole; of others, only the codes are.
   const bool short_codes = record.config.quantization == "binary" || record.config.quantization == "pq";
-  const auto heap = guard_of(shard_.directory) ? bytes + bytes / 3 : bytes / (short_codes ? 16 : 3);
+  const bool encrypted = guard_of(shard_.directory).has_value();
+  const bool on_disk =
+      allows_disk_mode(blocks_) &&
+      (record.schema()->on_disk() || outgrows_memory(record, own_size.points, own_size.bytes, encrypted, memory_));
+  const auto heap = on_disk ? bytes / 12 : encrypted ? bytes + bytes / 3 : bytes / (short_codes ? 16 : 3);
   charge_ = memory_charge(memory_, memory_use::loads);
   if (memory_.has_spare(heap))
     charge_.resize(heap);
@@ -261,9 +269,13 @@ result<void> segment_fetch::take_chunk(std::string_view chunk, const std::atomic
   auto& verified = received_[wanted.local.file];
   if (auto written = incoming_->commit(); !written) return written;
   incoming_.reset();
+  // Paging verifies only what it reads.
+  if (blocks_ && can_be_paged(path))
+    if (auto sound = verify_segment_file(path, shard_.key, [&cancel](std::uint64_t) { return !cancel; }); !sound)
+      return sound;
   const auto& c = record->config;
   auto file = open_segment(path, shard_.key, c.measure, c.dimension,
-                           encoding_of(c.quantization).value_or(encoding::none), c.vectors.named);
+                           encoding_of(c.quantization).value_or(encoding::none), c.vectors.named, blocks_);
   if (!file) return file.error();
   if ((*file)->header().range != wanted.local.range) return corrupt_segment("header", "range differs from the offer");
   if (auto same = compare(**file, cancel); !same) return same;

@@ -31,7 +31,9 @@ std::vector<shard_key> find_large_shards(const std::filesystem::path& data_dir);
 
 class segment_fetch {
  public:
-  segment_fetch(shard_replica shard, memory_budget& memory) : shard_(std::move(shard)), memory_(memory) {}
+  /// With `blocks`, the files of a shard that is on disk are paged.
+  segment_fetch(shard_replica shard, memory_budget& memory, std::shared_ptr<block_cache> blocks = nullptr)
+      : shard_(std::move(shard)), memory_(memory), blocks_(std::move(blocks)) {}
 
   /// Takes the leader's reply and returns the next request, or "" when the replica is up to date. The first request is
   /// "". A failure ends the fetch:
@@ -50,7 +52,7 @@ class segment_fetch {
   result<std::string> advance(std::string_view reply, const std::atomic<bool>& cancel);
   /// False: there is nothing to do.
   result<bool> take_offer(std::string_view offer);
-  result<void> reserve(const collection_record& record);
+  result<void> reserve(const collection_record& record, const shard_counters& own_size);
   result<void> take_chunk(std::string_view chunk, const std::atomic<bool>& cancel);
   result<void> compare(const segment& file, const std::atomic<bool>& cancel) const;
   /// Records the files before `next_`.
@@ -62,6 +64,7 @@ class segment_fetch {
 
   const shard_replica shard_;
   memory_budget& memory_;
+  const std::shared_ptr<block_cache> blocks_;
   memory_charge charge_;
   bool has_offer_ = false;
   seq_no as_of_;        ///< of the leader's store

@@ -35,7 +35,9 @@ std::uint64_t shard_builder::working_bytes(const shard_core& core, const build_j
   constexpr std::uint64_t payload_index_bytes_per_row = 128;
   if (job.kind() == job_kind::index) return job.rows() * payload_index_bytes_per_row;
   // An encrypted file is written and read in memory, payloads included.
-  const std::uint64_t payloads = encrypted_ ? core.memory().payload : 0;
+  const auto floats = std::min(core.live_bytes(), core.live_rows() * sizeof(float) * core.config().dimension);
+  const std::uint64_t held = core.config().blocks ? core.live_bytes() - floats : core.memory().payload;
+  const std::uint64_t payloads = encrypted_ ? held : 0;
   const auto share =
       std::min<std::uint64_t>(payloads, payloads / std::max<std::uint64_t>(core.live_rows(), 1) * job.rows());
   // A helper marks the rows that it has visited, and packs up to 1,024 centroids.

@@ -12,9 +12,11 @@
 #include "storage/apply/records.hpp"
 #include "storage/apply/snapshot_task.hpp"
 #include "storage/index/spare_cores.hpp"
+#include "storage/segment/block_cache.hpp"
 #include "storage/segment/file_io.hpp"
 #include "storage/segment/graph_checkpoint.hpp"
 #include "storage/shard/spill.hpp"
+#include "storage/shard/view_damage.hpp"
 
 namespace waggle {
 namespace {
@@ -145,8 +147,8 @@ void delete_files(const std::string& directory, const shard_manifest& manifest, 
 /// A load from one snapshot of the store. A step opens one file, or reads up to `load_bytes` of the rows that are in none.
 class shard_load {
  public:
-  shard_load(kv_store& kv, shard_config config, open_segments files)
-      : kv_(kv), config_(std::move(config)), keys_(tenant_keyspace::of_verified_owner(config_.key.owner)), files_(std::move(files)) {}
+  shard_load(kv_store& kv, shard_config config, open_segments files, config_fitter fit)
+      : kv_(kv), config_(std::move(config)), keys_(tenant_keyspace::of_verified_owner(config_.key.owner)), files_(std::move(files)), fit_(std::move(fit)) {}
 
   /// False when `out` is final.
   bool step() {
@@ -183,6 +185,7 @@ class shard_load {
     stored_ = std::move(*stored);
     std::ranges::sort(stored_.segments, {}, &segment_ref::range);
     const auto& counters = stored_.counters;
+    if (fit_) fit_(config_, counters);
     out.loaded_to = counters.last_seq;
     const bool small = counters.bytes + counters.points * row_overhead < step_bytes();
     if (!stored_.segments.empty() || !small || out.loaded_to == seq_no()) return {};
@@ -196,7 +199,7 @@ class shard_load {
   result<std::shared_ptr<const segment>> open(const segment_ref& ref) {
     if (const auto known = files_.find(ref.file); known != files_.end()) return known->second;
     if (const auto known = unreadable_.find(ref.file); known != unreadable_.end()) return known->second;
-    auto file = open_segment(config_.directory + "/" + ref.file, config_.key, config_.measure, config_.dimension, config_.vectors_as, config_.spaces);
+    auto file = open_segment(config_.directory + "/" + ref.file, config_.key, config_.measure, config_.dimension, config_.vectors_as, config_.spaces, config_.blocks);
     if (!file) return unreadable_[ref.file] = file.error();
     return files_[ref.file] = std::move(*file);
   }
@@ -287,9 +290,10 @@ class shard_load {
   }
 
   kv_store& kv_;
-  const shard_config config_;
+  shard_config config_;
   const tenant_keyspace keys_;
   open_segments files_;
+  const config_fitter fit_;
   std::map<std::string, failure> unreadable_;
   bool begun_ = false;
   std::shared_ptr<kv_snapshot> snapshot_;
@@ -331,11 +335,19 @@ void continue_load(const std::shared_ptr<running_load>& run) {
 }  // namespace
 
 result<void> start_load(node_services& node, shard_config config, open_segments files, std::stop_token unwanted,
-                        std::function<void(loaded_shard)> done) {
+                        std::function<void(loaded_shard)> done, config_fitter fit) {
   const auto key = config.key;
-  auto load = std::make_unique<shard_load>(node.kv, std::move(config), std::move(files));
+  auto load = std::make_unique<shard_load>(node.kv, std::move(config), std::move(files), std::move(fit));
   auto run = std::make_shared<running_load>(running_load{node, key, std::move(unwanted), std::move(done), std::move(load)});
   return node.rt.submit(work_class::bulk, key.owner, [run = std::move(run)] { continue_load(run); });
+}
+
+void report_damaged_files(const node_services& node, const shard_key& key, const shard_view& view) {
+  for (const auto& file : damaged_files(view)) {
+    log_event(log_level::warn, "shard", "a loaded segment file is damaged; the shard is reloaded",
+              {{"tenant", to_string(key.owner)}, {"collection", to_string(key.collection)}, {"file", file}});
+    if (node.blocks) node.blocks->suspect(file);
+  }
 }
 
 result<stored_shard> read_stored_shard(const kv_store& kv, const tenant_keyspace& keys, const shard_key& key, const kv_snapshot* at) {

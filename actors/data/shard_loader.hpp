@@ -17,14 +17,19 @@ struct loaded_shard {
   std::size_t rejected = 0;    ///< segment files that did not hold and were rebuilt from points
 };
 
+using config_fitter = std::function<void(shard_config&, const shard_counters&)>;
+
 /// Opens the recorded segments and completes them from the store as of now:
 ///   manifest → files → rows of what is missing and of what is newer (by the change index) → tombstones.
 /// Rows that are in no file stay in memory up to `load_bytes`; more go to spill files.
 /// A file that does not hold is replaced by its points. Files on no list are deleted.
 /// It runs in turns on the blocking pool; from any thread. `files` are not opened again. `done` is called there, unless
-/// the load becomes unwanted or the node stops.
+/// the load becomes unwanted or the node stops. `fit` may change the configuration before a file is opened.
 result<void> start_load(node_services& node, shard_config config, open_segments files, std::stop_token unwanted,
-                        std::function<void(loaded_shard)> done);
+                        std::function<void(loaded_shard)> done, config_fitter fit = nullptr);
+
+/// Logs them, and has the next load verify them in full.
+void report_damaged_files(const node_services& node, const shard_key& key, const shard_view& view);
 
 struct stored_shard {
   shard_counters counters;

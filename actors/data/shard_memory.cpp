@@ -112,15 +112,18 @@ std::uint64_t build_bytes_per_row(const shard_config& config, bool encrypted) {
   return bytes;
 }
 
-std::uint64_t estimate_load_bytes(const collection_config& config, std::uint64_t points, std::uint64_t bytes,
-                                  bool encrypted) {
-  const auto vectors_as = encoding_of(config.quantization).value_or(encoding::none);
-  const std::uint64_t segment_bytes = bytes / std::max<std::uint64_t>(points, 1) * limits::seal_rows;
-  const std::uint64_t unsealed = std::min<std::uint64_t>(segment_bytes, limits::seal_bytes) * config.shard_count;
-  auto codes = code_bytes_per_row(vectors_as, config.dimension);
+std::uint64_t estimate_code_bytes(const collection_config& config, std::uint64_t points) {
+  auto codes = code_bytes_per_row(encoding_of(config.quantization).value_or(encoding::none), config.dimension);
   for (const auto& space : config.vectors.named)
     codes += code_bytes_per_row(encoding_of(space.quantization).value_or(encoding::none), space.layout.dimension);
-  return points * codes + (encrypted ? bytes : std::min(bytes, unsealed));
+  return points * codes;
+}
+
+std::uint64_t estimate_load_bytes(const collection_config& config, std::uint64_t points, std::uint64_t bytes,
+                                  bool encrypted) {
+  const std::uint64_t segment_bytes = bytes / std::max<std::uint64_t>(points, 1) * limits::seal_rows;
+  const std::uint64_t unsealed = std::min<std::uint64_t>(segment_bytes, limits::seal_bytes) * config.shard_count;
+  return estimate_code_bytes(config, points) + (encrypted ? bytes : std::min(bytes, unsealed));
 }
 
 }  // namespace waggle

@@ -35,6 +35,8 @@ class shard_memory {
 
   /// Steady times, for the reclaimer's thread alone; 0 is never.
   std::int64_t loaded_ms = 0, used_ms = 0, unload_asked_ms = 0;
+  /// The node has chosen to keep the shard on disk, so it cannot shrink further.
+  std::atomic<bool> moved_to_disk{false};
 
  private:
   std::atomic<bool> touched_{true};
@@ -48,6 +50,8 @@ class shard_memory {
 std::uint64_t added_row_bytes(const std::vector<operation>& ops, std::uint64_t dimension);
 /// An estimate of the heap that a segment build takes for each row.
 std::uint64_t build_bytes_per_row(const shard_config& config, bool encrypted);
+/// An estimate of the heap that the codes of so many sealed points take.
+std::uint64_t estimate_code_bytes(const collection_config& config, std::uint64_t points);
 /// An estimate of the heap that `points` of `bytes` logical bytes take when they are loaded.
 std::uint64_t estimate_load_bytes(const collection_config& config, std::uint64_t points, std::uint64_t bytes,
                                   bool encrypted);

@@ -6,6 +6,7 @@
 
 #include "actors/data/build_schedule.hpp"
 #include "actors/data/delta_queue.hpp"
+#include "actors/data/disk_mode.hpp"
 #include "actors/data/shard_builder.hpp"
 #include "actors/data/shard_figures.hpp"
 #include "actors/runtime/ask_actor.hpp"
@@ -14,9 +15,8 @@
 #include "storage/apply/snapshot_task.hpp"
 #include "storage/kv/damage_registry.hpp"
 #include "storage/schema/collection_schema.hpp"
-#include "storage/seal/guard.hpp"
 #include "storage/shard/seal_policy.hpp"
-#include "storage/shard/view_damage.hpp"
+#include "storage/shard/spill.hpp"
 #include "storage/text/analyzer.hpp"
 
 namespace waggle {
@@ -131,13 +131,11 @@ class shard_state final : public shard_actor::base, public tenanted {
           if (refreshing_) files.merge(core_->open_files());
           std::erase_if(files, [](const auto& file) { return file.second->damaged(); });
           refresh_due_ = false;
-          if (auto queued = start_load(node_, config(), std::move(files), ended_.get_token(), std::move(done)); !queued)
+          if (auto queued = start_load(node_, config(), std::move(files), ended_.get_token(), std::move(done), mode_.fitter(record_)); !queued)
             loading_failed(queued.error());
         },
         [this](const failure& why) { loading_failed(why); });
   }
-
-  encoding vectors_as() const { return encoding_of(record_->config.quantization).value_or(encoding::none); }
 
   /// What a load needs; `take_index` brings the rest.
   shard_config config() const {
@@ -147,16 +145,15 @@ class shard_state final : public shard_actor::base, public tenanted {
     config.measure = c.measure;
     config.dimension = c.dimension;
     config.hnsw = c.hnsw;
-    config.vectors_as = vectors_as();
-    config.spaces = c.vectors.named;
+    mode_.apply(*record_, config);
     config.analysis = record_->schema()->analysis();
     config.directory = shard_directory(node_, key_).string();
     config.sampler = node_.recall;
     builder_.fit_to_budget(config);
     // After a restore or a write by filter, the previous rows stay until the load ends. After an unload, memory is short,
-    // but a follower would keep spills that its leader has no file for. Encrypted spills would stay on the heap.
+    // but a follower would keep spills that its leader has no file for.
     const bool spill_early = core_ ? !refreshing_ : was_unloaded_ && !node_.segments->follows(key_);
-    if (spill_early && !guard_of(node_.data_dir)) config.bounds.load_bytes = reload_step_bytes;
+    if (spill_early && spills_free_memory(config)) config.bounds.load_bytes = reload_step_bytes;
     return config;
   }
 
@@ -219,6 +216,7 @@ class shard_state final : public shard_actor::base, public tenanted {
     if (shard.rejected > 0) node_.segments->set_follows(key_, false);
     refreshing_ = false;
     core_ = std::move(shard.core);
+    mode_.note_size(*record_, core_->live_rows(), core_->live_bytes());
     take_index();
     schedule_.note_write(0);
     loaded_to_ = shard.loaded_to;
@@ -285,9 +283,7 @@ class shard_state final : public shard_actor::base, public tenanted {
   /// The load verifies the file again, and takes its rows from the store unless it has been patched.
   bool reload_if_damaged() {
     if (phase_ != phase::awake || !cell_->shows_damaged_file()) return false;
-    for (const auto& file : damaged_files(*cell_->view()))
-      log_event(log_level::warn, "shard", "a loaded segment file is damaged; the shard is reloaded",
-                {{"tenant", to_string(key_.owner)}, {"collection", to_string(key_.collection)}, {"file", file}});
+    report_damaged_files(node_, key_, *cell_->view());
     reload();
     return true;
   }
@@ -303,7 +299,10 @@ class shard_state final : public shard_actor::base, public tenanted {
     const bool other_index = record.config.hnsw != record_->config.hnsw || record.config.quantization != record_->config.quantization ||
                              record.notes != record_->notes || record.config.vectors != record_->config.vectors;
     record_ = std::make_shared<const collection_record>(record);
-    if (!other_index || phase_ != phase::awake) return;
+    if (other_index && phase_ == phase::awake) reindex();
+  }
+
+  void reindex() {
     take_index();
     schedule_.force();
     publish();
@@ -312,8 +311,8 @@ class shard_state final : public shard_actor::base, public tenanted {
 
   void take_index() {
     core_->set_hnsw(record_->config.hnsw);
-    core_->set_encoding(vectors_as());
-    core_->set_spaces(record_->config.vectors.named);
+    mode_.apply(*record_, *core_);
+    cell_->memory.moved_to_disk = mode_.is_chosen();
     core_->set_analysis(record_->schema()->analysis());
     core_->set_indexes(record_->schema()->declared_indexes());
   }
@@ -323,6 +322,7 @@ class shard_state final : public shard_actor::base, public tenanted {
       unloading_ = true;
       return unload();
     }
+    if (what == reclaim_memory::action::move_to_disk) return phase_ == phase::awake && mode_.choose() ? reindex() : void();
     const std::size_t rows_min = what == reclaim_memory::action::seal ? limits::graph_rows_min : 1;
     if (phase_ != phase::awake || (cell_->indexing && !schedule_.defers()) || cell_->memory.now().unsealed_rows < rows_min) return;
     ++node_.memory->early_seals;
@@ -367,6 +367,7 @@ class shard_state final : public shard_actor::base, public tenanted {
     if (unloading_) return send(this, look_for_builds{});  // not here: the caller still uses the core
     if (phase_ == phase::awake && core_->has_incomplete_runs()) watch_lost_vectors();
     if (phase_ != phase::awake || resting_ || reload_if_damaged() || builder_.busy() || coming_.in_staged_write()) return;
+    if (mode_.is_outdated(*record_, *core_)) return reindex();
     if (!handle_) announce();
     refreshing_ = refresh_due_;
     if (refreshing_) return load();
@@ -476,6 +477,7 @@ class shard_state final : public shard_actor::base, public tenanted {
   std::stop_source ended_;    ///< for its load
   shard_builder builder_{node_, key_};
   build_schedule schedule_{node_};
+  disk_mode mode_{node_};
   std::int64_t hibernating_until_us_ = 0;
   bool unloading_ = false;  ///< its collection has dropped the cell
   bool was_unloaded_ = false;

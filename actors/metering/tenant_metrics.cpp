@@ -210,12 +210,13 @@ std::vector<tenant_id> tenant_metrics::labelled_tenants() const {
   return out;
 }
 
-tenant_metrics::listed tenant_metrics::memory() const {
+tenant_metrics::listed tenant_metrics::memory(std::map<tenant_id, std::uint64_t> cached) const {
   listed out;
   double others = 0;
   const auto with_series = shown();
   const std::lock_guard guard(memory_lock_);
-  for (const auto& [tenant, bytes] : memory_) {
+  for (const auto& [tenant, held] : memory_) {
+    const auto bytes = held + static_cast<std::int64_t>(cached[tenant]);
     if (with_series.before.contains(tenant))
       out.push_back({{to_string(tenant)}, static_cast<double>(bytes)});
     else

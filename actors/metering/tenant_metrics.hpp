@@ -57,7 +57,7 @@ class tenant_metrics {
   listed quota_refusals() const;  ///< tenant_id, quota_type
   listed seconds(const times& totals, std::uint64_t tenant_time::*which) const;  ///< tenant_id
   listed storage(const account_board& accounts) const;                           ///< tenant_id
-  listed memory() const;                                                         ///< tenant_id
+  listed memory(std::map<tenant_id, std::uint64_t> cached = {}) const;           ///< tenant_id
   listed quota_use(const account_board& accounts, std::uint32_t month) const;    ///< tenant_id, quota_type
 
  private:

@@ -103,6 +103,8 @@ reply<bool> reencode(context& c, const std::string& name, const std::string& qua
   if (!files) co_return files.error();
   auto altering = alter_collection(c, name, set_encoding_op{quantization});
   if (const auto done = co_await std::move(altering); !done) co_return done.error();
+  const bool all_are_paged = files->encodings == 0 && files->graphs > 0;
+  if (all_are_paged) co_return quantization != (*reader)->record().config.quantization;
   co_return (files->encodings & ~(std::uint64_t{1} << static_cast<unsigned>(*encoding_of(quantization)))) != 0;
 }
 

@@ -29,7 +29,7 @@ point_page matching_page(shard_view::views views, const filter& accept, std::siz
   page.total = shard_view::count(views, &accept);
   const auto skipped = after.empty() ? offset : 0;
   if (skipped >= page.total) return page;
-  auto found = shard_view::matching(views, &accept, skipped + limit + 1, after);
+  auto found = shard_view::matching(views, &accept, skipped + limit + 1, after, shard_view::line_of(views) != nullptr);
   found.erase(found.begin(), found.begin() + static_cast<std::ptrdiff_t>(std::min(found.size(), skipped)));
   std::size_t taken = 0, bytes = 0;
   while (taken < std::min(limit, found.size()) && (taken == 0 || bytes < bytes_max)) {

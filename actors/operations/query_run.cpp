@@ -309,7 +309,7 @@ result<query_run::list> query_run::by_examples(const query_step& step, std::size
 query_run::list query_run::in_order(const query_step& step) {
   if (step.what == kind::sample && !shard_view::line_of(shards_)) return unscored(sample_matching_rows(shards_, step.accept, step.limit));
   if (step.what == kind::by_id && !shard_view::line_of(shards_)) {
-    listing_query query{&step.accept, step.limit, id_collation::integers_first, std::nullopt};
+    listing_query query{&step.accept, step.limit, id_collation::integers_first, std::nullopt, options_.vectors};
     if (step.from) query.from = id_place{step.from->str(), step.from->integer()};
     return unscored(shard_view::list(shards_, query));
   }

@@ -51,10 +51,12 @@ result<search_hits> nearest_among(shard_view::views shards, std::span<const sear
   if (step.target.is_default) return shard_view::nearest_of(shards, found, vector.values, step.limit);
   const vector_scorer scorer(vector_view::of(vector));
   search_hits nearest;
-  for (const auto& hit : found) {
+  nearest.hits.assign(found.begin(), found.end());
+  std::erase_if(nearest.hits, [&step](const search_hit& hit) { return !step.target.of(hit.row); });
+  read_vectors(nearest.hits);
+  for (auto& hit : nearest.hits) {
     work_limit::check();
-    if (const auto stored = step.target.of(hit.row))
-      nearest.hits.emplace_back(hit).score = ranking::score(scoring_metric(vector.layout), scorer.distance(*stored));
+    hit.score = ranking::score(scoring_metric(vector.layout), scorer.distance(*step.target.of(hit.row)));
   }
   std::ranges::sort(nearest.hits, hit_precedes);
   keep_page(nearest.hits, 0, step.limit);

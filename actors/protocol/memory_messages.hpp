@@ -13,6 +13,7 @@ struct reclaim_memory {
     seal,      ///< where the rows are enough for a graph and codes
     seal_all,  ///< however few they are
     unload,
+    move_to_disk,
   };
   tenant_id owner;
   collection_id collection;

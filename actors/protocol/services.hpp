@@ -23,6 +23,7 @@
 
 namespace waggle {
 
+class block_cache;
 class peer_network;
 class recall_sampler;
 class shard_line;
@@ -79,6 +80,7 @@ struct node_services : group_services {
   std::shared_ptr<open_graphs> graphs = std::make_shared<open_graphs>();
   request_retention request_ids = {};  ///< as configured
   bool always_bounds_entries = false;  ///< durability.stage_writes
+  std::shared_ptr<block_cache> blocks = nullptr;  ///< null: no shard is on disk
 
   /// Other tenants would wait for a large log entry.
   bool bounds_entries() const { return always_bounds_entries || rt.activity().is_shared(); }

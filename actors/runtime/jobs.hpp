@@ -13,6 +13,7 @@
 #include "actors/runtime/completion.hpp"
 #include "actors/runtime/runtime.hpp"
 #include "actors/runtime/tenant_strand.hpp"
+#include "base/work_refused.hpp"
 
 namespace waggle {
 
@@ -49,6 +50,8 @@ struct answering {
       } else {
         return fn();
       }
+    } catch (const work_refused& refused) {
+      return refused.why;
     } catch (const std::exception& e) {
       return failure::internal(e.what());
     } catch (...) {

@@ -108,6 +108,10 @@ void memory_reclaimer::reclaim(memory_demand demand, std::int64_t now_ms) {
     for (const auto& cell : cells) {
       const auto usage = cell->memory.now();
       one.bytes += usage.unsealed + usage.indexes;
+      if (!cell->memory.moved_to_disk)
+        one.movable += usage.indexes;
+      else if (cell->indexing)
+        one.moving += usage.indexes;
       if (cell->indexing) {
         one.building = true;
         one.sealing += usage.unsealed;
@@ -137,6 +141,8 @@ void memory_reclaimer::reclaim(memory_demand demand, std::int64_t now_ms) {
   const auto plan = plan_reclaim(budget_, demand, std::move(loaded));
   for (const auto& one : plan.seal)
     caf::anon_send(directory_, reclaim_memory{one.owner, one.id, reclaim_memory::action::seal});
+  for (const auto& one : plan.move_to_disk)
+    caf::anon_send(directory_, reclaim_memory{one.owner, one.id, reclaim_memory::action::move_to_disk});
   for (const auto& one : plan.unload) {
     if (one.id == collection_id{}) {
       for (const auto& graph : graphs)

@@ -7,6 +7,7 @@
 #include "actors/data/live_rows.hpp"
 #include "actors/data/segment_transfer.hpp"
 #include "base/uuid.hpp"
+#include "storage/segment/block_cache.hpp"
 #include "storage/segment/segment_verify.hpp"
 #include "storage/shard/view_damage.hpp"
 
@@ -75,6 +76,7 @@ result<void> scrub_segments(const node_services& node, const tenant_context& who
       if (code == ec::shutting_down) return sound;
       if (sound || !is_still_needed(node, who, shard, ref)) continue;
       if (code == ec::corrupt_data || code == ec::not_found) {
+        if (node.blocks) node.blocks->suspect(path);
         mark_if_loaded(node, shard, path);
         to.found({path, shard.owner, shard.collection, sound.error().log_text});
       } else {

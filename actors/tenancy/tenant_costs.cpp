@@ -9,15 +9,19 @@
 #include "base/codec.hpp"
 #include "storage/apply/account.hpp"
 #include "storage/apply/annex.hpp"
+#include "storage/segment/block_cache.hpp"
 
 namespace waggle {
 
 tenant_cost tenant_costs::cost_of(const tenant_id& tenant) const {
-  tenant_cost sum{metrics_.memory_of(tenant), disk_bytes(tenant)};
+  const auto memory_of = [this](const tenant_id& owner) {
+    return metrics_.memory_of(owner) + (node_.blocks ? node_.blocks->bytes_of(owner) : 0);
+  };
+  tenant_cost sum{memory_of(tenant), disk_bytes(tenant)};
   for (const auto& group : groups_) {
     const auto annex = annex_of(tenant, group.id, groups_.hashed());
     if (const auto account = load_account(write_overlay(node_.kv), annex); !account || !*account) continue;
-    sum.memory_bytes += metrics_.memory_of(annex);
+    sum.memory_bytes += memory_of(annex);
     sum.disk_bytes += disk_bytes(annex);
   }
   return sum;

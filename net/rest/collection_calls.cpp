@@ -10,6 +10,7 @@
 #include "storage/format_gate.hpp"
 #include "storage/index/product_codes.hpp"
 #include "storage/json/collection_request.hpp"
+#include "storage/schema/on_disk_setting.hpp"
 #include "storage/text/analysis_settings.hpp"
 
 namespace waggle::rest {
@@ -57,6 +58,10 @@ result<ops::wanted_collection> read_wanted_collection(handler_context& c, json_m
       return format_gate::not_finalized("text_analysis.fields");
     wanted.notes.text_analysis = analysis.to_text();
   }
+  decoder fields(members);
+  const auto of_vectors = members["vectors"]["on_disk"];
+  set_on_disk(wanted.notes.params, fields.boolean({"on_disk"}, of_vectors.is_bool() && of_vectors.as_bool()));
+  if (fields.failed()) return fields.fault();
   const auto source = read_vector_source(members);
   if (!source) return source.error();
   if (!members["vector_source"].missing() && !fits_provider(*source, wanted.config, c.db.providers()))

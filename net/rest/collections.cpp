@@ -9,6 +9,7 @@
 #include "storage/index/encoding.hpp"
 #include "storage/json/collection_request.hpp"
 #include "storage/schema/collection_schema.hpp"
+#include "storage/schema/on_disk_setting.hpp"
 #include "storage/text/analysis_settings.hpp"
 
 namespace waggle::rest {
@@ -75,8 +76,16 @@ answer update_collection(handler_context& c) {
       fields.refuse("text_analysis", "can't be changed here; use the reindex route");
   if (const auto factor = fields.optional_integer({"write_consistency_factor"}); factor && *factor != config.write_consistency_factor)
     fields.refuse("write_consistency_factor", "can't be changed; send write_concern with each write");
+  const auto on_disk = fields.optional_boolean({"on_disk"});
   if (fields.failed()) co_return fields.fault();
-  auto altering = ops::alter_collection(c, config.name, std::move(op));
+  if (on_disk && *on_disk != (*reader)->schema()->on_disk()) {
+    auto changing = ops::change_notes(c, config.name, [wanted = *on_disk](ops::collection_notes& notes) {
+      set_on_disk(notes.params, wanted);
+      return result<void>();
+    });
+    if (const auto changed = co_await std::move(changing); !changed) co_return changed.error();
+  }
+  auto altering = ops::alter_collection(c, config.name, std::move(op), on_disk ? "settings" : "");
   auto done = co_await std::move(altering);
   if (!done) co_return done.error();
   auto summary = co_await c.db.summarize(c.scope, *reader);

@@ -27,14 +27,14 @@ constexpr named_schema named[] = {
      " description: string, embedding_provider: string, provider_model?: string, vector_source?: string, text_analysis: TextAnalysis, vector_count: integer, document_count: integer, size_bytes: integer, size: CollectionSize, quantization: {enabled: boolean, type: string, bits: integer},"
      " normalization: {enabled: boolean, level: string}, hnsw: Hnsw, indexing_status: IndexingStatus, status: \"ready\" | \"indexing\" | \"degraded\","
      " replication_factor: integer, write_consistency_factor: integer, created_at: string, updated_at: string,"
-     " named_vectors?: object, datatype?: string, optional_vector?: boolean}"},
+     " named_vectors?: object, datatype?: string, optional_vector?: boolean, on_disk?: boolean}"},
     {"CollectionSize", "{total: string, total_bytes: integer, index: string, index_bytes: integer, payload: string, payload_bytes: integer}"},
     {"Hnsw", "{m?: integer, ef_construction|ef_construct?: integer, ef_search?: integer}"},
     {"TextAnalysis", "{language?: string, tokenizer?: \"standard\" | \"code\" | \"basic\", accent_folding?: boolean, stop_words?: boolean | [string], fields?: object}"},
     {"IndexingStatus", "{status: string, progress: number, total_documents: integer, processed_documents: integer, errors: integer, start_time: string | null, end_time: string | null}"},
     {"NewCollection", "{name: string, dimension|size?: integer, metric|similarity_metric|distance?: \"cosine\" | \"euclidean\" | \"dot\" | \"manhattan\", description?: string, embedding_provider?: string,"
      " vector_source?: string, text_analysis?: TextAnalysis, named_vectors?: object, datatype?: \"float32\" | \"float16\" | \"uint8\", optional_vector?: boolean,"
-     " hnsw|hnsw_config?: Hnsw, config?: VectorSpace, vectors?: VectorSpace, graph?: {enabled?: boolean},"
+     " hnsw|hnsw_config?: Hnsw, config?: VectorSpace, vectors?: VectorSpace, graph?: {enabled?: boolean}, on_disk?: boolean,"
      " quantization?: {type: \"none\" | \"sq8\" | \"pq\" | \"binary\"}, sharding?: {shard_count: integer}, replication_factor?: integer, write_consistency_factor?: integer}"},
     {"VectorSpace", "{dimension|size?: integer, metric|similarity_metric|distance?: string | integer}"},
     {"Snapshot", "{id: string, collection: string, created_at: string, size_bytes: integer, points: integer, status: string}"},
@@ -163,7 +163,7 @@ constexpr route_schema schemas[] = {
     {"GET /collections/empty", "{collections: [string], count: integer, total: integer}", "", ""},
     {"DELETE /collections/cleanup", "{success: boolean, status: string, message: string, deleted_count: integer, removed: integer, collections: [string], dry_run: boolean}", "", "dry_run?: boolean"},
     {"GET /collections/{name}", "Collection", "", ""},
-    {"PUT /collections/{name}", "Collection", "{description?: string, hnsw|hnsw_config?: {ef_search: integer}, replication_factor?: integer,"
+    {"PUT /collections/{name}", "Collection", "{description?: string, hnsw|hnsw_config?: {ef_search: integer}, replication_factor?: integer, on_disk?: boolean,"
      " name|new_name?: string, dimension?: integer, metric|similarity_metric?: string, embedding_provider?: string, text_analysis?: TextAnalysis, write_consistency_factor?: integer}", ""},
     {"PATCH /collections/{name}", "Collection", "{owner_id: string}", ""},
     {"DELETE /collections/{name}", "{message: string, success: boolean, vectors_deleted: integer, bytes_freed: integer}", "", ""},

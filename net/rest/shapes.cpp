@@ -69,6 +69,7 @@ void write_collection_members(json_writer& w, const collection_summary& c) {
   write_quantization(w, config);
   w.key("normalization").begin_object().member("enabled", false).member("level", "none").end_object();
   write_hnsw(w, config);
+  if (c.record.schema()->on_disk()) w.member("on_disk", true);
   // Segment files are mapped.
   w.member("storage_type", "mmap").key("sharding").begin_object().member("enabled", config.shard_count > 1);
   w.member("shard_count", config.shard_count);

@@ -16,12 +16,17 @@
 
 namespace waggle {
 
+class byte_reader;
+class byte_writer;
 struct vector_block;
 
 class binary_codes final : public row_codes {
  public:
   /// Reads all of `block`; keeps nothing of it.
   explicit binary_codes(const vector_block& block);
+  /// From what `write` wrote for this block. Of no use unless `stored` is ok afterwards.
+  binary_codes(const vector_block& block, byte_reader& stored);
+  void write(byte_writer& out) const;
 
   std::size_t count() const { return count_; }
   std::unique_ptr<row_distances> distances_from(const prepared_query& query) const override;

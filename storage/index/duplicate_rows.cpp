@@ -47,7 +47,11 @@ duplicate_rows::duplicate_rows(const vector_block& block) {
     return a.size() != b.size() ? a.size() > b.size() : a.front() < b.front();
   });
   groups_.resize(std::min(groups_.size(), groups_max));
-  members_.resize(block.count);
+  *this = duplicate_rows(block.count, std::move(groups_));
+}
+
+duplicate_rows::duplicate_rows(std::size_t count, std::vector<std::vector<std::uint32_t>> groups)
+    : groups_(std::move(groups)), members_(groups_.empty() ? 0 : count) {
   for (const auto& group : groups_) {
     rows_ += group.size();
     for (const auto row : group) members_[row] = true;

@@ -21,6 +21,8 @@ class duplicate_rows {
   duplicate_rows() = default;
   /// Reads all of `block`, and keeps nothing of it.
   explicit duplicate_rows(const vector_block& block);
+  /// The `groups` that were found in a block of `count` rows before.
+  duplicate_rows(std::size_t count, std::vector<std::vector<std::uint32_t>> groups);
 
   /// Reorders the rows within each group; they start in ascending order.
   void sort_groups(const std::function<bool(std::uint32_t, std::uint32_t)>& before);

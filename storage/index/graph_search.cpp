@@ -76,7 +76,7 @@ search_stats search_graph(const graph_view& graph, const vector_block& block, co
     by_codes = stats;
     if (stats.gave_up) return by_codes;  // nobody reads vectors for a walk that is of no use
     top_k best(out.k());
-    by_codes.distances += rescore(block, query, *estimates, nearest, best);
+    by_codes.distances += rescore(block, query, *estimates, nearest, best, bounds.read_within);
     if (!too_coarse(*block.codes, *estimates, nearest, best)) {
       for (const neighbor& n : best.sorted()) out.push(n);
       // Rough codes scatter the distances of near-duplicates.
@@ -100,7 +100,8 @@ bool too_coarse(const row_codes& codes, const row_distances& estimates, std::spa
   return least && *least < best.bound();
 }
 
-std::size_t rescore(const vector_block& block, const prepared_query& query, const row_distances& estimates, std::span<const neighbor> nearest, top_k& out) {
+std::size_t rescore(const vector_block& block, const prepared_query& query, const row_distances& estimates, std::span<const neighbor> nearest, top_k& out,
+                    float read_within) {
   // Codes may mistake the order of rows that are nearly as near: exact distances for more and more, as long as it may help.
   constexpr std::size_t at_once = 16, in_vain = 4;
   const exact_distances exact(block, query);
@@ -113,11 +114,20 @@ std::size_t rescore(const vector_block& block, const prepared_query& query, cons
     const std::size_t n = std::min({at_once, nearest.size() - looked_at, looked_at < anyway ? anyway - looked_at : at_once});
     std::uint32_t rows[at_once];
     float distances[at_once];
-    for (std::size_t i = 0; i < n; ++i) rows[i] = nearest[looked_at + i].row;
-    exact.prefetch(rows, n);
-    exact.distances_to(rows, n, distances);
-    for (std::size_t i = 0; i < n; ++i) {
-      if (out.wants({distances[i], rows[i]})) of_use = std::max(of_use, looked_at + i + 1);
+    std::size_t places[at_once], read = 0;
+    for (std::size_t i = looked_at; i < looked_at + n; ++i) {
+      const auto beyond = std::isinf(read_within) ? std::nullopt : estimates.least(nearest[i]);
+      if (beyond && *beyond > read_within) {
+        out.push({*beyond, nearest[i].row});
+        continue;
+      }
+      places[read] = i;
+      rows[read++] = nearest[i].row;
+    }
+    exact.prefetch(rows, read);
+    exact.distances_to(rows, read, distances);
+    for (std::size_t i = 0; i < read; ++i) {
+      if (out.wants({distances[i], rows[i]})) of_use = std::max(of_use, places[i] + 1);
       out.push({distances[i], rows[i]});
     }
     looked_at += n;

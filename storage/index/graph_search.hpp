@@ -25,7 +25,9 @@ search_stats search_graph(const graph_view& graph, const vector_block& block, co
                           const walk_bounds& bounds, const row_filter& accept, top_k& out, search_scratch& scratch);
 
 /// Adds rows that are the nearest by codes, nearest first, to `out` by their exact distances: as many as may matter. Returns how many it looked at.
-std::size_t rescore(const vector_block& block, const prepared_query& query, const row_distances& estimates, std::span<const neighbor> nearest, top_k& out);
+/// `read_within`: as in `walk_bounds`.
+std::size_t rescore(const vector_block& block, const prepared_query& query, const row_distances& estimates, std::span<const neighbor> nearest, top_k& out,
+                    float read_within = std::numeric_limits<float>::infinity());
 /// After `rescore` into `best`: fine codes can't tell even the last of `nearest` from those, as within one tight cluster. The floats have to be searched.
 bool too_coarse(const row_codes& codes, const row_distances& estimates, std::span<const neighbor> nearest, const top_k& best);
 

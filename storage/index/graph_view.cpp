@@ -64,7 +64,7 @@ bool upper_ok(const graph_view& v) {
 
 }  // namespace
 
-result<graph_view> graph_view::from_sections(const graph_sections& sections, std::size_t rows) {
+result<graph_view> graph_view::from_sections(const graph_sections& sections, std::size_t rows, bool reads_level0) {
   byte_reader header({reinterpret_cast<const char*>(sections.header.data()), sections.header.size()});
   graph_view v;
   const auto kind = header.fixed<std::uint32_t>();
@@ -90,7 +90,7 @@ result<graph_view> graph_view::from_sections(const graph_sections& sections, std
     return v;
   }
   if (v.entry_point >= v.count || v.level_of(v.entry_point) != v.max_level) return corrupt("bad entry point");
-  for (std::uint32_t r = 0; r < v.count; ++r) {
+  for (std::uint32_t r = 0; reads_level0 && r < v.count; ++r) {
     if (r % 256 == 0) end_slice_if_over();
     if (!list_ok({v.level0_list(r), v.stride}, v.count)) return corrupt("bad neighbour at level 0");
   }

@@ -50,8 +50,9 @@ struct graph_view {
   static constexpr std::uint32_t stride_for(std::uint32_t m) { return (2 * m + 15) / 16 * 16; }
 
   /// Checks every bound once, so that no walk over the view can leave it, whatever the bytes are. `rows` is the number
-  /// of vectors that the graph must cover. Reads all of the sections. Fails with `corrupt_data`.
-  static result<graph_view> from_sections(const graph_sections& sections, std::size_t rows);
+  /// of vectors that the graph must cover. Reads all of the sections, but without `reads_level0` not that one: then
+  /// the view needs `packed`. Fails with `corrupt_data`.
+  static result<graph_view> from_sections(const graph_sections& sections, std::size_t rows, bool reads_level0 = true);
 };
 
 /// A graph in memory.

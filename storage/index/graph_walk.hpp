@@ -54,6 +54,8 @@ struct walk_bounds {
   std::size_t width_max = 0;
   /// With a margin: the caller has enough rows within this distance already. Exact for `search_graph`; for `walk_graph`, in the unit of its distances.
   float cutoff = std::numeric_limits<float>::infinity();
+  /// For `search_graph`: a row that codes put beyond this distance is not read, and comes with some distance beyond it.
+  float read_within = std::numeric_limits<float>::infinity();
 
   walk_bounds(std::size_t rows) : ef(rows) {}
   walk_bounds(std::size_t rows, std::size_t distances) : ef(rows), distances_max(distances) {}

@@ -22,11 +22,20 @@ std::uint64_t word_at(const std::uint8_t* bytes) {
 
 }  // namespace
 
-packed_links::packed_links(const graph_view& graph)
-    : slots_(graph.stride),
-      slot_bits_(std::bit_width(graph.count)),
+packed_links::packed_links(std::size_t rows, std::size_t slots)
+    : slots_(slots),
+      slot_bits_(std::bit_width(rows)),
       list_bytes_(slots_ / group_slots * slot_bits_),
-      lists_(graph.count * list_bytes_ + sizeof(std::uint64_t), 0) {  // the last slot is read as a word, too
+      lists_(rows * list_bytes_ + sizeof(std::uint64_t), 0) {}  // the last slot is read as a word, too
+
+std::optional<packed_links> packed_links::from_stored(const graph_view& graph, std::string_view stored) {
+  packed_links links(graph.count, graph.stride);
+  if (stored.size() != links.lists_.size()) return std::nullopt;
+  std::memcpy(links.lists_.data(), stored.data(), stored.size());
+  return links;
+}
+
+packed_links::packed_links(const graph_view& graph) : packed_links(graph.count, graph.stride) {
   for (std::uint32_t row = 0; row < graph.count; ++row) {
     if (row % rows_between_slices == 0) end_slice_if_over();
     const std::uint32_t* list = graph.level0_list(row);

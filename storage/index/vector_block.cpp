@@ -39,6 +39,13 @@ vector_block slice(const vector_block& block, std::size_t first, std::size_t cou
 
 }  // namespace
 
+const float* vector_block::read_row(std::uint32_t r, std::vector<float>& buffer) const {
+  if (!reader) return row(r);
+  buffer.resize(dimension);
+  reader->read(*this, &r, 1, buffer.data());
+  return buffer.data();
+}
+
 float inverse_norm(std::span<const float> x) {
   const double squared = squared_norm(x);
   // A norm below 1/FLT_MAX has no float reciprocal; infinity would turn the distance into NaN.
@@ -61,10 +68,11 @@ constexpr float inverse_norm_max = 1e36f;
 
 [[gnu::cold, gnu::noinline]] void redo_short_rows(const vector_block& block, const prepared_query& query, const std::uint32_t* rows,
                                                   std::size_t count, float* out) {
+  std::vector<float> buffer;
   for (std::size_t i = 0; i < count; ++i) {
     const std::size_t r = rows ? rows[i] : i;
     if (block.inverse_norms[r] <= inverse_norm_max) continue;
-    const float* x = block.row(r);
+    const float* x = block.read_row(static_cast<std::uint32_t>(r), buffer);
     double product = 0;
     for (std::size_t d = 0; d < block.dimension; ++d) product += double{x[d]} * double{query.data()[d]};
     out[i] = product == 0 ? 0.0f : static_cast<float>(-product / std::sqrt(squared_norm({x, block.dimension})));

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <span>
+#include <vector>
 
 #include "storage/index/aligned_array.hpp"
 #include "storage/index/row_codes.hpp"
@@ -35,6 +36,8 @@ struct vector_block {
   const row_reader* reader = nullptr;  ///< null: the rows are to be in memory
 
   const float* row(std::size_t r) const { return data + r * dimension; }
+  /// The same through `reader`, if there is one.
+  const float* read_row(std::uint32_t r, std::vector<float>& buffer) const;
 };
 
 /// 1/|x|, added up in double precision. Zero for the zero vector.

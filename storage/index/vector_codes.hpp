@@ -24,6 +24,8 @@
 
 namespace waggle {
 
+class byte_reader;
+class byte_writer;
 struct graph_view;
 struct vector_block;
 
@@ -36,6 +38,9 @@ class vector_codes final : public row_codes {
 
   /// Reads all of `block`, whose dimension is at most `dimension_max`; keeps nothing of it.
   explicit vector_codes(const vector_block& block);
+  /// From what `write` wrote for this block. Of no use unless `stored` is ok afterwards.
+  vector_codes(const vector_block& block, byte_reader& stored);
+  void write(byte_writer& out) const;
   /// For codes that will be scanned: makes their sketch, if they are worth one. Before anybody searches them.
   void sketch(metric measure);
   /// For codes that `graph` will be searched by: adds 4-bit codes, if probe searches can use them. `block` has these codes. Before anybody searches them.

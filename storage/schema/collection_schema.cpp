@@ -1,6 +1,7 @@
 #include "storage/schema/collection_schema.hpp"
 
 #include "storage/schema/notes_document.hpp"
+#include "storage/schema/on_disk_setting.hpp"
 #include "storage/schema/schema_memory.hpp"
 #include "storage/text/analysis_settings.hpp"
 #include "storage/text/analyzer.hpp"
@@ -45,6 +46,7 @@ collection_schema::collection_schema(std::string_view notes) {
              index_set(std::move(indexes))};
   qdrant_0_2_ = qdrant_;
   qdrant_0_2_.dialect = filter_dialect::qdrant_0_2;
+  on_disk_ = asks_for_disk(stored["params"]);
   strict_ = strict_limits::read(stored["params"]);
 }
 

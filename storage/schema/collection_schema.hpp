@@ -48,6 +48,8 @@ class collection_schema {
   vector_origin noted_source() const { return noted_source_; }
   /// It is being filled to replace another collection (ADR 0118).
   bool is_replacement() const { return is_replacement_; }
+  /// It has asked to keep its vectors and payloads on disk.
+  bool on_disk() const { return on_disk_; }
   const text_analysis& analysis() const { return analysis_; }
   /// The settings of `analysis` as JSON, with every member.
   const std::string& analysis_settings() const { return analysis_settings_; }
@@ -63,7 +65,7 @@ class collection_schema {
  private:
   filter_context native_, qdrant_, qdrant_0_2_;
   std::vector<declared_index> declared_;
-  bool vector_deleted_ = false, stages_documents_ = false, is_replacement_ = false;
+  bool vector_deleted_ = false, stages_documents_ = false, is_replacement_ = false, on_disk_ = false;
   vector_origin noted_source_ = vector_origin::automatic;
   embedding_roles roles_;
   std::string embedding_model_, analysis_settings_;

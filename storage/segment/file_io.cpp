@@ -14,6 +14,7 @@
 #include "storage/index/aligned_array.hpp"
 #include "storage/seal/guard.hpp"
 #include "storage/seal/sealed_file.hpp"
+#include "storage/segment/segment_format.hpp"
 
 namespace waggle {
 namespace {
@@ -68,19 +69,24 @@ result<void> write_sealed(const std::string& path, const std::string& to, std::s
   const auto guard = guard_of(path);
   const auto key = guard ? guard->keys->key_of(guard->owner) : result<secret_key>(failure(ec::internal_error));
   if (!key) return key.error();
-  const auto head = sealed_file::new_head();
-  const auto cipher = sealed_file::cipher_of(*key, head);
+  const auto& as = says_it_has_trailer(text) ? sealed_file::in_pages : sealed_file::in_large_pieces;
+  const auto head = sealed_file::new_head(as);
+  const auto cipher = sealed_file::cipher_of(*key, head, as);
   const int fd = ::open(to.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0640);
   if (fd < 0) return io_failure(errno, "create", to);
   int error = write_all(fd, head, 0);
   auto offset = static_cast<std::int64_t>(head.size());
   std::string sealed;
-  const auto pieces = sealed_file::pieces_of(text.size());
+  const auto pieces = sealed_file::pieces_of(text.size(), as);
   for (std::uint64_t n = 0; n < pieces && !error; ++n) {
-    const auto piece = text.substr(n * sealed_file::piece_bytes, sealed_file::piece_bytes);
-    sealed.resize(piece.size() + piece_cipher::tag_size);
-    error = cipher->seal(n, n + 1 == pieces, piece, sealed.data()) ? write_all(fd, sealed, offset) : EIO;
+    const auto piece = text.substr(n * as.piece_bytes, as.piece_bytes);
+    const auto at = sealed.size();
+    sealed.resize(at + piece.size() + piece_cipher::tag_size);
+    if (!cipher->seal(n, n + 1 == pieces, piece, sealed.data() + at)) error = EIO;
+    if (error || (sealed.size() < sealed_file::piece_bytes && n + 1 < pieces)) continue;
+    error = write_all(fd, sealed, offset);
     offset += static_cast<std::int64_t>(sealed.size());
+    sealed.clear();
   }
   if (!error && ::fsync(fd) != 0) error = errno;
   ::close(fd);
@@ -176,7 +182,8 @@ result<void> durable_file::commit() {
 file_reader::file_reader(int fd, std::string path) : fd_(fd), path_(std::move(path)) {}
 
 file_reader::file_reader(file_reader&& other) noexcept
-    : fd_(std::exchange(other.fd_, -1)), path_(std::move(other.path_)), size_(other.size_), cipher_(std::move(other.cipher_)) {}
+    : fd_(std::exchange(other.fd_, -1)), path_(std::move(other.path_)), size_(other.size_), cipher_(std::move(other.cipher_)),
+      sealed_as_(other.sealed_as_) {}
 
 file_reader::~file_reader() {
   if (fd_ >= 0) ::close(fd_);
@@ -188,10 +195,11 @@ failure file_reader::damaged() const {
   return f;
 }
 
-result<file_reader> file_reader::open(const std::string& path) {
+result<file_reader> file_reader::open(const std::string& path, access how) {
   const int fd = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
   if (fd < 0) return io_failure(errno, "open", path);
   file_reader file(fd, path);
+  if (how == access::random) ::posix_fadvise(fd, 0, 0, POSIX_FADV_RANDOM);
   struct stat status {};
   if (::fstat(fd, &status) != 0) return io_failure(errno, "open", path);
   if (!S_ISREG(status.st_mode)) return io_failure(EINVAL, "open", path);
@@ -200,11 +208,13 @@ result<file_reader> file_reader::open(const std::string& path) {
   if (!guard) return file;
   const auto key = guard->keys->key_of(guard->owner);
   if (!key) return key.error();
-  const auto text_bytes = sealed_file::text_bytes_of(file.size_);
+  const auto first = file.read(0, std::min<std::uint64_t>(file.size_, sealed_file::in_pages.head_bytes));
+  if (!first) return first.error();
+  const auto& as = first->starts_with(sealed_file::in_pages.magic) ? sealed_file::in_pages : sealed_file::in_large_pieces;
+  const auto text_bytes = sealed_file::text_bytes_of(file.size_, as);
   if (!text_bytes) return file.damaged();
-  const auto head = file.read(0, sealed_file::head_bytes);
-  if (!head) return head.error();
-  auto cipher = sealed_file::cipher_of(*key, *head);
+  file.sealed_as_ = &as;
+  auto cipher = sealed_file::cipher_of(*key, std::string_view(*first).substr(0, as.head_bytes), as);
   if (!cipher) return file.damaged();
   file.cipher_ = std::make_unique<piece_cipher>(std::move(*cipher));
   file.size_ = *text_bytes;
@@ -212,13 +222,17 @@ result<file_reader> file_reader::open(const std::string& path) {
 }
 
 result<void> file_reader::unseal(std::uint64_t first, std::uint64_t last, char* to) const {
-  using namespace sealed_file;
+  const auto& as = *sealed_as_;
+  const auto sealed_piece = as.piece_bytes + piece_cipher::tag_size;
+  const auto at_once = std::max<std::uint64_t>(sealed_file::piece_bytes / as.piece_bytes, 1);
   std::string sealed;
-  for (auto n = first; n < last; ++n) {
-    sealed.resize(std::min<std::size_t>(size_ - n * piece_bytes, piece_bytes) + piece_cipher::tag_size);
-    if (const int error = read_all(fd_, sealed.data(), sealed.size(), head_bytes + n * (piece_bytes + piece_cipher::tag_size)))
-      return io_failure(error, "read", path_);
-    if (!cipher_->open(n, n + 1 == pieces_of(size_), sealed, to + (n - first) * piece_bytes)) return damaged();
+  for (auto n = first; n < last;) {
+    const auto end = std::min(last, n + at_once);
+    sealed.resize(std::min(size_, end * as.piece_bytes) - n * as.piece_bytes + (end - n) * piece_cipher::tag_size);
+    if (const int error = read_all(fd_, sealed.data(), sealed.size(), as.head_bytes + n * sealed_piece)) return io_failure(error, "read", path_);
+    for (std::size_t at = 0; n < end; ++n, at += sealed_piece)
+      if (!cipher_->open(n, n + 1 == sealed_file::pieces_of(size_, as), std::string_view(sealed).substr(at, sealed_piece), to + (n - first) * as.piece_bytes))
+        return damaged();
   }
   return {};
 }
@@ -230,27 +244,35 @@ result<std::string> file_reader::read(std::uint64_t offset, std::uint64_t length
     if (const int error = read_all(fd_, bytes.data(), length, offset)) return io_failure(error, "read", path_);
     return bytes;
   }
-  const auto first = offset / sealed_file::piece_bytes, last = sealed_file::pieces_of(offset + length);
-  std::string pieces((last - first) * sealed_file::piece_bytes, '\0');
+  const auto piece_bytes = sealed_as_->piece_bytes;
+  const auto first = offset / piece_bytes, last = sealed_file::pieces_of(offset + length, *sealed_as_);
+  std::string pieces((last - first) * piece_bytes, '\0');
   if (const auto opened = unseal(first, last, pieces.data()); !opened) return opened.error();
-  return pieces.substr(offset % sealed_file::piece_bytes, length);
+  return pieces.substr(offset % piece_bytes, length);
 }
 
 result<mapped_file> mapped_file::open(const std::string& path) {
   const auto file = file_reader::open(path);
   if (!file) return file.error();
   const auto size = static_cast<std::size_t>(file->size());
-  if (!file->cipher_) {
-    const void* base = size == 0 ? nullptr : ::mmap(nullptr, size, PROT_READ, MAP_SHARED, file->fd_, 0);
-    if (base == MAP_FAILED) return io_failure(errno, "map", path);
-    return mapped_file(base, *file);
-  }
+  if (!file->cipher_) return reserve(*file);
   void* base = own_pages(std::max<std::size_t>(size, 1));
   if (!base) return io_failure(ENOMEM, "read", path);
-  mapped_file text(base, *file);
-  if (const auto opened = file->unseal(0, sealed_file::pieces_of(size), static_cast<char*>(base)); !opened) return opened.error();
+  mapped_file text(base, *file, true);
+  if (const auto opened = file->unseal(0, sealed_file::pieces_of(size, *file->sealed_as_), static_cast<char*>(base)); !opened) return opened.error();
   ::mprotect(base, size, PROT_READ);
   return text;
+}
+
+result<mapped_file> mapped_file::reserve(const file_reader& file) {
+  // The pages beyond the end of an empty file raise SIGBUS, which the guard handles.
+  const int fd = file.cipher_ ? ::memfd_create("unread", MFD_CLOEXEC) : file.fd_;
+  if (fd < 0) return io_failure(errno, "map", file.path_);
+  const void* base = file.size() == 0 ? nullptr : ::mmap(nullptr, file.size(), PROT_READ, MAP_SHARED, fd, 0);
+  const int error = errno;
+  if (file.cipher_) ::close(fd);
+  if (base == MAP_FAILED) return io_failure(error, "map", file.path_);
+  return mapped_file(base, file, false);
 }
 
 void mapped_file::release(std::string_view part) const {
@@ -280,8 +302,8 @@ result<void> mapped_file::check() const {
   return f;
 }
 
-mapped_file::mapped_file(const void* base, const file_reader& of)
-    : base_(base), size_(of.size()), shows_file_(!of.cipher_), path_(of.path_), guard_(std::make_unique<mapping_guard>(bytes(), shows_file_ ? of.fd_ : -1)) {}
+mapped_file::mapped_file(const void* base, const file_reader& of, bool is_copy)
+    : base_(base), size_(of.size()), shows_file_(!of.cipher_), path_(of.path_), guard_(std::make_unique<mapping_guard>(bytes(), is_copy ? -1 : of.fd_)) {}
 
 mapped_file::mapped_file(mapped_file&& other) noexcept
     : base_(std::exchange(other.base_, nullptr)), size_(std::exchange(other.size_, 0)), shows_file_(other.shows_file_),

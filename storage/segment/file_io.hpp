@@ -51,11 +51,15 @@ class durable_file {
 };
 
 class piece_cipher;
+namespace sealed_file {
+struct layout;
+}
 
 /// Reads parts of a file, sealed or not. Errors: not_found, io_error, corrupt_data.
 class file_reader {
  public:
-  static result<file_reader> open(const std::string& path);
+  enum class access { sequential, random };  ///< random: the kernel reads nothing ahead
+  static result<file_reader> open(const std::string& path, access how = access::sequential);
   ~file_reader();
   file_reader(file_reader&& other) noexcept;
   std::uint64_t size() const { return size_; }
@@ -63,6 +67,7 @@ class file_reader {
   result<std::string> read(std::uint64_t offset, std::uint64_t length) const;
 
  private:
+  friend class block_reader;
   friend class mapped_file;
   file_reader(int fd, std::string path);
   /// Pieces `first .. last-1` of a sealed file.
@@ -72,12 +77,15 @@ class file_reader {
   std::string path_;
   std::uint64_t size_ = 0;                ///< of what is in it
   std::unique_ptr<piece_cipher> cipher_;  ///< null: in clear
+  const sealed_file::layout* sealed_as_ = nullptr;
 };
 
 /// A read-only mapping of a whole file, kept until destruction.
 class mapped_file {
  public:
   static result<mapped_file> open(const std::string& path);
+  /// Reads nothing. A sealed file gets only its addresses: to look at them marks the mapping as damaged.
+  static result<mapped_file> reserve(const file_reader& file);
   ~mapped_file();
   mapped_file(mapped_file&& other) noexcept;
   mapped_file& operator=(mapped_file&&) = delete;
@@ -97,7 +105,7 @@ class mapped_file {
   result<void> check() const;
 
  private:
-  mapped_file(const void* base, const file_reader& of);
+  mapped_file(const void* base, const file_reader& of, bool is_copy);
   const void* base_;
   std::size_t size_;
   bool shows_file_;

@@ -30,8 +30,9 @@ std::size_t losses_to_rebuild(std::size_t rows, std::uint64_t seed) {
   return 1 + finish_hash(seed) % std::max<std::size_t>(rows / lost_one_of, 1);
 }
 
-std::string_view vector_bytes(const vector_block& block, std::uint32_t row) {
-  return {reinterpret_cast<const char*>(block.row(row)), block.dimension * sizeof(float)};
+/// Valid until the next call with the same buffer.
+std::string_view vector_bytes(const vector_block& block, std::uint32_t row, std::vector<float>& buffer) {
+  return {reinterpret_cast<const char*>(block.read_row(row, buffer)), block.dimension * sizeof(float)};
 }
 
 struct hashed_row {
@@ -41,9 +42,10 @@ struct hashed_row {
 };
 
 void sort_by_vector(std::vector<hashed_row>& rows, const vector_block& block) {
+  std::vector<float> buffer;
   for (auto& [hash, row] : rows) {
     end_slice_if_over();
-    hash = std::hash<std::string_view>()(vector_bytes(block, row));
+    hash = std::hash<std::string_view>()(vector_bytes(block, row, buffer));
   }
   std::ranges::sort(rows);
 }
@@ -65,7 +67,9 @@ std::vector<std::uint32_t> match_rows(const segment& old, std::span<const std::u
   while (next < seqs.size()) added.push_back({0, next++});
   if (gone.empty() || added.empty()) return places;
 
-  const auto old_block = old.vectors();
+  auto old_block = old.vectors();
+  if (old.paged() == nullptr) old_block.reader = nullptr;  // the mapping is faster
+  std::vector<float> was_buffer, heir_buffer;
   sort_by_vector(gone, old_block);
   sort_by_vector(added, block);
   // Rows with one hash pair up in order, so duplicates and collisions cost one comparison each.
@@ -73,11 +77,20 @@ std::vector<std::uint32_t> match_rows(const segment& old, std::span<const std::u
   for (const auto& [hash, was] : gone) {
     end_slice_if_over();
     while (heir != added.end() && heir->hash < hash) ++heir;
-    if (heir != added.end() && heir->hash == hash && vector_bytes(old_block, was) == vector_bytes(block, heir->row))
+    if (heir != added.end() && heir->hash == hash &&
+        vector_bytes(old_block, was, was_buffer) == vector_bytes(block, heir->row, heir_buffer))
       places[was] = (heir++)->row;
   }
   old.drop_pages();
   return places;
+}
+
+void unpack_links(graph_view& graph, aligned_array<std::uint32_t>& level0) {
+  level0.resize(graph.level0.size());
+  for (std::uint32_t row = 0; row < graph.count; ++row)
+    graph.packed->unpack(row, level0.data() + std::size_t{row} * graph.stride);
+  graph.level0 = level0;
+  graph.packed = nullptr;
 }
 
 }  // namespace
@@ -100,6 +113,7 @@ std::optional<earlier_graph> link_reuse::find(const vector_space& space, std::sp
     chosen = &one;
   }
   if (chosen != nullptr) chosen->used = true;
+  if (chosen != nullptr && chosen->file->paged() != nullptr) unpack_links(best->graph, unpacked_);
   rows_without_links_ += block.count - best_kept;
   return best;
 }

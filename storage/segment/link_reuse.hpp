@@ -19,7 +19,7 @@ class link_reuse {
   void offer(const segment& file, bool default_graph) { donors_.push_back({&file, default_graph}); }
 
   /// The offered graph of `space` that has the most rows of `block`, which is not empty. A graph that has lost an
-  /// eighth of its rows is never continued, and one that has lost none always can be.
+  /// eighth of its rows is never continued, and one that has lost none always can be. Valid until the next call.
   std::optional<earlier_graph> find(const vector_space& space, std::span<const std::uint64_t> seqs,
                                     const vector_block& block);
 
@@ -36,6 +36,7 @@ class link_reuse {
   };
   std::vector<donor> donors_;
   std::size_t rows_without_links_ = 0;
+  aligned_array<std::uint32_t> unpacked_;  ///< level 0 of a paged file
 };
 
 /// The same graph with the block's row numbers. None unless it is complete and has exactly the block's `count` rows.

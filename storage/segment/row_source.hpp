@@ -3,8 +3,10 @@
 // change; a source's seqs ascend strictly with the row number. Const calls: any thread.
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <span>
 #include <string_view>
+#include <vector>
 
 #include "storage/point_vectors.hpp"
 #include "storage/types.hpp"
@@ -20,7 +22,7 @@ struct sparse_view {
   bool empty() const { return indices.empty(); }
 };
 
-/// Valid as long as the source lives. At least segment_payload_padding bytes are readable behind `payload`.
+/// Valid as long as the source and this object, or a copy of it, live. At least segment_payload_padding bytes are readable behind `payload`.
 struct row_fields {
   seq_no seq;
   std::string_view id;
@@ -30,7 +32,12 @@ struct row_fields {
   float inverse_norm = 0;  ///< cosine only
   sparse_view sparse;
   point_vectors vectors = {};
+  bool vectors_unread = false;                    ///< see `row_parts`
+  std::shared_ptr<const void> storage = nullptr;  ///< what was read from a paged segment
 };
+
+/// What is read from the disk. Of the other parts, only the sizes may be used. Sparse vectors come with the keys.
+enum class row_parts : std::uint8_t { keys, payload, all };
 
 /// A point as a row, without its inverse norm.
 inline row_fields fields_of(seq_no seq, const point& p) {
@@ -48,6 +55,10 @@ class row_source {
  public:
   virtual ~row_source() = default;
   virtual row_fields row(std::size_t number) const = 0;
+  virtual row_fields partial_row(std::size_t number, row_parts) const { return row(number); }
+  row_fields keys(std::size_t number) const { return partial_row(number, row_parts::keys); }
+  /// The numbers of a vector that a partial row has left unread; they may be put into the buffer.
+  virtual std::span<const float> read_floats(std::span<const float> unread, std::vector<float>& /*buffer*/) const { return unread; }
   /// The analysed text of a row if the source keeps it, else null (analyse the payload again).
   virtual const document_terms* terms(std::size_t number) const = 0;
 };

@@ -16,7 +16,9 @@
 #include "storage/index/product_codes.hpp"
 #include "storage/index/spare_cores.hpp"
 #include "storage/index/vector_codes.hpp"
+#include "storage/segment/paged_sections.hpp"
 #include "storage/segment/row_checksums.hpp"
+#include "storage/segment/segment_file.hpp"
 #include "storage/segment/segment_reads.hpp"
 #include "storage/vector_codec.hpp"
 #include "storage/segment/searched_text.hpp"
@@ -42,7 +44,7 @@ static_assert(std::endian::native == std::endian::little, "sections are read in 
 /// Binds a segment's members to the sections of its file and proves what its readers rely on.
 class segment_checker {
  public:
-  explicit segment_checker(segment& s) : s_(s), layout_(s.layout_), rows_(s.layout_.header.rows) {}
+  segment_checker(segment& s, byte_reader& stored_indexes) : s_(s), stored_indexes_(stored_indexes), layout_(s.layout_), rows_(s.layout_.header.rows) {}
 
   result<void> run() {
     for (const auto step : {&segment_checker::bind_rows, &segment_checker::bind_vectors, &segment_checker::bind_sparse,
@@ -78,7 +80,8 @@ class segment_checker {
     return *bytes;
   }
 
-  static result<void> check_finite(section kind, std::span<const float> values) {
+  result<void> check_finite(section kind, std::span<const float> values) const {
+    if (s_.paged_ && kind == section::vectors) return {};  // they were checked before the trailer was written
     constexpr std::size_t at_once = 1 << 18, block = 256;
     std::atomic<bool> finite{true};
     parallel_for(values.size(), at_once, [&](std::size_t, std::size_t first, std::size_t end) {
@@ -209,7 +212,7 @@ class segment_checker {
   result<void> bind_text() {
     const auto bytes = layout_.find(section::text);
     if (!bytes) return {};
-    auto view = postings_view::open(std::as_bytes(std::span(*bytes)));
+    auto view = s_.paged_ ? postings_view::open_paged(*bytes, *s_.paged_, stored_indexes_) : postings_view::open(std::as_bytes(std::span(*bytes)));
     if (!view) return corrupt_segment("text", view.error().log_text);
     if (view->rows() > rows_) return corrupt_segment("text", "speaks of rows that are not there");
     s_.text_ = std::move(*view);
@@ -220,7 +223,7 @@ class segment_checker {
   /// Of a file that was written before they were kept.
   word_lists::ptr read_words() const {
     return word_lists::later(s_.text_->rows(), [s = &s_](std::uint32_t row) -> std::optional<std::string> {
-      return searched_text(s->row(row).payload, s->text_->analysis());
+      return searched_text(s->partial_row(row, row_parts::payload).payload, s->text_->analysis());
     });
   }
 
@@ -234,10 +237,10 @@ class segment_checker {
       if (!bytes) return corrupt_segment(name_of(kinds[i]), "is missing");
       parts[i] = std::as_bytes(std::span(*bytes));
     }
-    auto view = graph_view::from_sections({parts[0], parts[1], parts[2], parts[3]}, rows_);
+    auto view = graph_view::from_sections({parts[0], parts[1], parts[2], parts[3]}, rows_, !s_.paged_);
     if (!view) return corrupt_segment("graph", view.error().log_text);
     s_.graph_ = *view;
-    return bind_codes();
+    return s_.paged_ ? result<void>() : bind_codes();
   }
 
   result<void> bind_codes() {
@@ -264,6 +267,7 @@ class segment_checker {
   }
 
   segment& s_;
+  byte_reader& stored_indexes_;
   const segment_layout& layout_;
   const std::uint64_t rows_;
 };
@@ -288,7 +292,8 @@ void segment::encode_bounds(const std::string& path) {
   if (graph_ || v.count <= rows_min || v.measure == metric::manhattan || !coded_bounds::suits(v.dimension)) return;
   if (path.ends_with(segment_ending({0, 0, 0}))) return;  // a spill file is there to free the heap
   auto bounds = std::make_shared<coded_bounds>(v.count, v.dimension);
-  for (std::size_t i = 0; i < v.count; ++i) bounds->set(i, v.row(i), v.inverse_norms ? v.inverse_norms[i] : 1.0f);
+  std::vector<float> buffer;
+  for (std::size_t i = 0; i < v.count; ++i) bounds->set(i, read_floats({v.row(i), v.dimension}, buffer).data(), v.inverse_norms ? v.inverse_norms[i] : 1.0f);
   bounds_ = std::move(bounds);
 }
 
@@ -309,7 +314,7 @@ result<void> segment::lock() const {
 
 void segment::let_go() const {
   if (stored_) file_->release(floats());
-  if (packed_) file_->release(links());
+  if (packed_ && !paged_) file_->release(links());
   for (const auto& one : spaces_) one->let_go();
 }
 
@@ -356,8 +361,8 @@ std::vector<vector_view> segment::all_named(seq_no row) const {
   return all;
 }
 
-row_fields segment::row(std::size_t i) const {
-  if (whole_) return whole_->row(rows_in_whole_[i]);
+row_fields segment::unread_row(std::size_t i) const {
+  if (whole_) return whole_->unread_row(rows_in_whole_[i]);
   row_fields fields;
   fields.seq = seq_no(seqs_[i]);
   fields.id = item_at(*file_, id_bytes_, id_offsets_, i);
@@ -377,7 +382,7 @@ row_fields segment::row(std::size_t i) const {
 }
 
 std::uint64_t segment::evictable_bytes() const {
-  if (!file_->shows_file() || locks_segments) return 0;
+  if (!file_->shows_file() || locks_segments || paged_) return 0;
   auto bytes = layout_.container.size() - (stored_ ? floats().size() : 0) - (packed_ ? links().size() : 0);
   for (const auto& one : spaces_) bytes += one->evictable_bytes();
   return bytes;
@@ -385,14 +390,15 @@ std::uint64_t segment::evictable_bytes() const {
 
 segment_bytes segment::bytes() const {
   segment_bytes out;
-  out.vectors = stored_ ? 0 : floats().size();
-  out.payload = payload_bytes_.size();
-  out.index = layout_.container.size() - floats().size() - out.payload + (codes_ ? codes_->bytes() : 0) + values_->bytes() +
+  out.vectors = stored_ || paged_ ? 0 : floats().size();
+  out.payload = paged_ ? 0 : payload_bytes_.size();
+  out.index = paged_ ? paged_bytes() : layout_.container.size() - floats().size() - out.payload - (packed_ ? links().size() : 0) + checksums_->bytes();
+  out.index += (codes_ ? codes_->bytes() : 0) + values_->bytes() +
               (text_ ? text_->notes_bytes() : 0) + (sparse_ ? sparse_->bytes() : 0);
   if (checked_) out.index += checked_->duplicates().bytes();
   if (bounds_) out.index += rows() * bounds_->row_bytes();
-  if (packed_) out.index = out.index - links().size() + packed_->bytes();
-  out.index += rows_in_whole_.size() * sizeof(std::uint32_t) + checksums_->bytes();
+  if (packed_) out.index += packed_->bytes();
+  out.index += rows_in_whole_.size() * sizeof(std::uint32_t);
   for (const auto& one : spaces_) {
     const auto more = one->bytes();
     out.vectors += more.vectors;
@@ -408,20 +414,22 @@ encoding encoding_for(const vector_space& stored, encoding of_default, std::span
   return encoding::none;
 }
 
-result<void> segment::load(const std::string& path) {
-  checksums_ = std::make_shared<const row_checksums>(layout_);
-  if (auto sound = segment_checker(*this).run(); !sound) return sound;
+result<void> segment::load(const std::string& path, byte_reader& stored_indexes) {
+  if (!paged_) checksums_ = std::make_shared<const row_checksums>(layout_);
+  if (auto sound = segment_checker(*this, stored_indexes).run(); !sound) return sound;
   // As much as the payloads take on disk, and room for a few keys with a value of its own in each row.
   constexpr std::size_t values_per_row_bytes = 128;
   const auto payload_of = [this](std::uint32_t number) {
+    if (paged_) return paged_payload(number);
     checksums_->note_index_read();
     return row(number).payload;
   };
-  const auto id_of = [this](std::uint32_t number) { return row(number).id; };
+  const auto id_of = [this](std::uint32_t number) { return unread_row(number).id; };
   values_.emplace(static_cast<std::uint32_t>(rows()), payload_of,
                   (whole_ ? whole_ : this)->payload_bytes_.size() + rows() * values_per_row_bytes, id_of);
-  check_graph(path);
   encode_bounds(path);
+  if (paged_) return take_stored_index(stored_indexes);
+  check_graph(path);
   leave_on_disk(path);
   if (const auto locked = locks_segments ? lock() : result<void>(); !locked)
     log_event(log_level::warn, "storage", "a segment can't be locked in memory; see ulimit -l", {{"file", path}, {"why", locked.error().message}});
@@ -429,33 +437,32 @@ result<void> segment::load(const std::string& path) {
 }
 
 result<std::shared_ptr<segment>> open_segment(const std::string& path, const shard_key& expected, metric measure,
-                                              std::uint32_t dimension, encoding vectors_as, std::span<const vector_space> declared) {
-  auto file = mapped_file::open(path);
+                                              std::uint32_t dimension, encoding vectors_as, std::span<const vector_space> declared,
+                                              const std::shared_ptr<block_cache>& blocks) {
+  const auto file = open_segment_file(path, blocks);
   if (!file) return file.error();
-  auto layout = read_layout(file->bytes());
-  if (!layout) return layout.error();
-  const auto& h = layout->header;
+  const auto& h = file->containers.front().header;
   if (h.key != expected) return corrupt_segment("header", "belongs to another tenant, collection or shard");
   if (h.measure != measure) return corrupt_segment("header", "has another metric");
   if (h.dimension != dimension) return corrupt_segment("header", "has another dimension");
-  const auto spaces = read_space_layouts(file->bytes(), *layout);
-  if (!spaces) return spaces.error();
-  const auto mapping = std::make_shared<const mapped_file>(std::move(*file));
-  std::shared_ptr<segment> opened(new segment(mapping, std::move(*layout), vectors_as));
-  if (auto loaded = opened->load(path); !loaded) return loaded.error();
-  for (const auto& part : *spaces) {
+  const auto& mapping = file->mapping;
+  byte_reader indexes(file->stored_indexes);
+  std::shared_ptr<segment> opened(new segment(mapping, file->paged, file->containers.front(), vectors_as));
+  if (auto loaded = opened->load(path, indexes); !loaded) return loaded.error();
+  for (const auto& part : std::span(file->containers).subspan(1)) {
     byte_reader r(part.find(section::space).value_or(std::string_view()));
     auto space = vector_codec::read_space(r);
     const bool is_default = is_default_space(space.name, space.layout);
     if (!r.done() || (is_default && (opened->has_default_column() || space.layout != default_layout(measure, dimension))))
       return corrupt_segment("space", "is malformed");
-    std::unique_ptr<segment> one(new segment(mapping, part, encoding_for(space, vectors_as, declared)));
+    std::unique_ptr<segment> one(new segment(mapping, file->paged, part, encoding_for(space, vectors_as, declared)));
     one->whole_ = opened.get();
     one->space_ = std::move(space);
-    if (auto loaded = one->load(path); !loaded) return loaded.error();
+    if (auto loaded = one->load(path, indexes); !loaded) return loaded.error();
     if (is_default) opened->default_space_ = one.get();
     opened->spaces_.push_back(std::move(one));
   }
+  if (!indexes.done()) return corrupt_segment("trailer", "has more indexes than the file has graphs");
   mapping->guard().set_tag(segment_reads::tag_of(expected.owner, expected.collection));
   if (auto sound = mapping->check(); !sound) return sound.error();
   return opened;

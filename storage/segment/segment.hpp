@@ -22,8 +22,11 @@
 
 namespace waggle {
 
+class block_cache;
+class byte_reader;
 class checked_graph;
 class coded_bounds;
+class paged_sections;
 class row_checksums;
 
 /// Bytes of a segment that are or may be in memory, by what they serve.
@@ -52,7 +55,11 @@ class segment final : public row_source, private named_vector_source {
   std::size_t rows() const { return static_cast<std::size_t>(layout_.header.rows); }
   std::span<const std::uint64_t> seqs() const { return seqs_; }
 
-  row_fields row(std::size_t number) const override;
+  row_fields row(std::size_t number) const override { return paged_ ? partial_row(number, row_parts::all) : unread_row(number); }
+  row_fields partial_row(std::size_t number, row_parts parts) const override;
+  std::span<const float> read_floats(std::span<const float> unread, std::vector<float>& buffer) const override;
+  /// Null unless vectors, payloads and level 0 of the graph stay on disk, where they must not be read in place.
+  const paged_sections* paged() const { return paged_.get(); }
   const document_terms* terms(std::size_t) const override { return nullptr; }
 
   vector_block vectors() const { return vectors_; }
@@ -82,16 +89,22 @@ class segment final : public row_source, private named_vector_source {
   const mapped_file& mapping() const { return *file_; }
   /// For good: the file has to be opened again, even if it was patched.
   bool damaged() const { return file_->guard().damaged(); }
+  /// Not of a paged one.
   const row_checksums& checksums() const { return *checksums_; }
 
  private:
   friend result<std::shared_ptr<segment>> open_segment(const std::string&, const shard_key&, metric, std::uint32_t, encoding,
-                                                       std::span<const vector_space>);
+                                                       std::span<const vector_space>, const std::shared_ptr<block_cache>&);
   friend class segment_checker;
-  segment(std::shared_ptr<const mapped_file> file, segment_layout layout, encoding vectors_as)
-      : file_(std::move(file)), layout_(std::move(layout)), vectors_as_(vectors_as) {}
+  segment(std::shared_ptr<const mapped_file> file, std::shared_ptr<const paged_sections> paged, segment_layout layout, encoding vectors_as)
+      : file_(std::move(file)), paged_(std::move(paged)), layout_(std::move(layout)), vectors_as_(vectors_as) {}
   /// Checks its container and makes what is kept in memory.
-  result<void> load(const std::string& path);
+  result<void> load(const std::string& path, byte_reader& stored_indexes);
+  result<void> take_stored_index(byte_reader& indexes);
+  std::uint64_t paged_bytes() const;
+  /// Valid until this thread's next call.
+  std::string_view paged_payload(std::size_t number) const;
+  row_fields unread_row(std::size_t number) const;
   std::optional<vector_view> find_named(seq_no row, std::string_view name) const override;
   std::vector<vector_view> all_named(seq_no row) const override;
   sparse_view sparse_at(std::size_t number) const;
@@ -104,6 +117,7 @@ class segment final : public row_source, private named_vector_source {
   std::string_view links() const { return *layout_.find(section::graph_level0); }
 
   std::shared_ptr<const mapped_file> file_;
+  std::shared_ptr<const paged_sections> paged_;
   segment_layout layout_;
   std::span<const std::uint64_t> seqs_, id_offsets_, payload_offsets_, sparse_offsets_;
   std::span<const std::uint8_t> id_flags_;
@@ -135,9 +149,10 @@ class segment final : public row_source, private named_vector_source {
 /// Errors: not_found; io_error; corrupt_data for anything that does not hold, with the section's name in log_text.
 /// Reads the whole file once: for a background thread. Where the codes of `vectors_as` lose the order of near rows, the next finer
 /// ones are taken, and at last the floats. Those of a sealed file are in memory always.
+/// With `blocks`, a file of version 3 is paged instead (segment_file.hpp), and has the codes that it was written with.
 result<std::shared_ptr<segment>> open_segment(const std::string& path, const shard_key& expected, metric measure,
                                               std::uint32_t dimension, encoding vectors_as = encoding::none,
-                                              std::span<const vector_space> declared = {});
+                                              std::span<const vector_space> declared = {}, const std::shared_ptr<block_cache>& blocks = nullptr);
 /// From now on, in this process: what is opened stays resident. Where the system refuses that, a warning is logged. Any thread.
 void lock_segments_in_memory();
 

@@ -8,6 +8,7 @@
 #include "base/limits.hpp"
 #include "base/time_slice.hpp"
 #include "storage/index/spare_cores.hpp"
+#include "storage/segment/segment_trailer.hpp"
 
 namespace waggle {
 namespace {
@@ -31,10 +32,11 @@ result<segment_header> read_fields(std::string_view bytes, std::uint32_t& sectio
   byte_reader in(bytes);
   if (in.raw(segment_magic.size()) != segment_magic) return corrupt_segment("header", "not a segment file");
   const auto version = in.fixed<std::uint32_t>();
-  if (version != segment_version && version != segment_version_with_spaces) return corrupt_segment("header", "unknown version");
+  if (version < segment_version || version > segment_version_with_trailer) return corrupt_segment("header", "unknown version");
   if (in.fixed<std::uint32_t>() != segment_header_bytes) return corrupt_segment("header", "wrong header size");
   segment_header h;
-  h.extended = version == segment_version_with_spaces;
+  h.extended = version >= segment_version_with_spaces;
+  h.has_trailer = version == segment_version_with_trailer;
   const auto owner = in.raw(h.key.owner.bytes.size());
   std::copy(owner.begin(), owner.end(), h.key.owner.bytes.begin());
   h.key.collection = collection_id(in.fixed<std::uint64_t>());
@@ -149,7 +151,7 @@ std::string encode_header(const segment_header& h, const section_table& table, s
   std::string bytes;
   byte_writer out(bytes);
   out.raw(segment_magic);
-  out.fixed(h.extended ? segment_version_with_spaces : segment_version);
+  out.fixed(h.has_trailer ? segment_version_with_trailer : h.extended ? segment_version_with_spaces : segment_version);
   out.fixed(static_cast<std::uint32_t>(segment_header_bytes));
   out.raw({reinterpret_cast<const char*>(h.key.owner.bytes.data()), h.key.owner.bytes.size()});
   out.fixed(h.key.collection.value);
@@ -175,6 +177,11 @@ std::string encode_header(const segment_header& h, const section_table& table, s
   byte_writer(crc).fixed(header_crc(bytes));
   bytes.replace(crc_offset, crc.size(), crc);
   return bytes;
+}
+
+bool says_it_has_trailer(std::string_view file) {
+  byte_reader in(file);
+  return in.raw(segment_magic.size()) == segment_magic && in.fixed<std::uint32_t>() == segment_version_with_trailer;
 }
 
 const section_entry* section_table::find(section kind) const {
@@ -223,17 +230,21 @@ result<std::vector<segment_layout>> read_space_layouts(std::string_view file, co
   std::vector<segment_layout> all;
   auto end = first.container.size();
   while (all.size() < first.header.spaces) {
-    const auto begin = (end + segment_alignment - 1) / segment_alignment * segment_alignment;
+    const auto begin = aligned_offset(end);
     if (begin > file.size() || !all_zero(file.substr(end, begin - end))) return corrupt_segment("space", "is not where the one before ends");
     auto next = read_layout(file.substr(begin));
     if (!next) return next.error();
-    const auto& h = next->header;
-    if (!h.extended || h.spaces != 0 || h.key != first.header.key || h.range != first.header.range)
-      return corrupt_segment("space", "belongs to another file");
+    if (!is_space_of(next->header, first.header)) return corrupt_segment("space", "belongs to another file");
     end = begin + next->container.size();
     all.push_back(*next);
   }
-  if (end != file.size()) return corrupt_segment("header", "file size differs");
+  if (first.header.has_trailer) {
+    const auto begin = aligned_offset(end);
+    if (begin > file.size() || !all_zero(file.substr(end, begin - end))) return corrupt_segment("trailer", "is not where the containers end");
+    if (auto sound = check_trailer(file.substr(begin), begin); !sound) return sound.error();
+  } else if (end != file.size()) {
+    return corrupt_segment("header", "file size differs");
+  }
   return all;
 }
 

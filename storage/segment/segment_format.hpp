@@ -1,5 +1,5 @@
 #pragma once
-// The bytes of a segment file, versions 1 and 2 (docs/internals/formats/segment.md): a header with its own checksum, a table of
+// The bytes of a segment file, versions 1 to 3 (docs/internals/formats/segment.md): a header with its own checksum, a table of
 // sections, and the sections. This file knows the container; what a section means is `segment`'s business.
 // Little-endian. Pure values; any thread.
 #include <array>
@@ -15,7 +15,7 @@
 namespace waggle {
 
 inline constexpr std::string_view segment_magic{"WGLSEG\r\n", 8};
-inline constexpr std::uint32_t segment_version = 1, segment_version_with_spaces = 2;
+inline constexpr std::uint32_t segment_version = 1, segment_version_with_spaces = 2, segment_version_with_trailer = 3;
 inline constexpr std::size_t segment_header_bytes = 512;    ///< fixed; the first section begins here
 inline constexpr std::size_t segment_alignment = 64;        ///< every section begins at a multiple of this
 inline constexpr std::size_t segment_payload_padding = 64;  ///< zero bytes after the last payload, for in-place parsers
@@ -64,7 +64,15 @@ struct segment_header {
   /// Version 2: the file goes on with so many containers, one for each vector space, and `vectors` may be missing.
   bool extended = false;
   std::uint32_t spaces = 0;
+  bool has_trailer = false;  ///< version 3, which is `extended` too; only the first container says so
 };
+inline bool is_space_of(const segment_header& h, const segment_header& first) {
+  return h.extended && !h.has_trailer && h.spaces == 0 && h.key == first.key && h.range == first.range;
+}
+/// By the magic and the version that these bytes begin with.
+bool says_it_has_trailer(std::string_view file);
+/// Where what follows `end` begins.
+constexpr std::uint64_t aligned_offset(std::uint64_t end) { return (end + segment_alignment - 1) / segment_alignment * segment_alignment; }
 
 struct section_entry {
   section kind = section::seqs;
@@ -118,7 +126,7 @@ struct segment_layout {
 };
 /// Views into `file`. Anything that does not hold is corrupt_data, with the part's name in log_text.
 result<segment_layout> read_layout(std::string_view file);
-/// The containers that follow `first` in `file`.
+/// The containers that follow `first` in `file`. Verifies the trailer, too.
 result<std::vector<segment_layout>> read_space_layouts(std::string_view file, const segment_layout& first);
 
 /// corrupt_data; `part` names the section or header field.

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "base/codec.hpp"
 #include "storage/segment/segment.hpp"
+#include "storage/segment/segment_trailer.hpp"
 
 namespace waggle {
 namespace {
@@ -12,8 +14,9 @@ class file_verifier {
   file_verifier(const file_reader& file, const read_pacer& pace) : file_(file), pace_(pace) {}
 
   result<void> run(const shard_key& expected) {
+    bool has_trailer = false;
     for (std::uint64_t containers = 1; containers > 0; --containers) {
-      const auto begin = (at_ + segment_alignment - 1) / segment_alignment * segment_alignment;
+      const auto begin = aligned_offset(at_);
       if (auto skipped = skip_padding(begin); !skipped) return skipped;
       const auto header = read(segment_header_bytes);
       if (!header) return header.error();
@@ -21,9 +24,11 @@ class file_verifier {
       if (!outline) return outline.error();
       if (outline->header.key != expected) return corrupt_segment("header", "belongs to another shard");
       containers += outline->header.spaces;
+      has_trailer = has_trailer || outline->header.has_trailer;
       for (std::uint32_t i = 0; i < outline->table.count; ++i)
         if (auto sound = verify_section(begin, outline->table.entries[i]); !sound) return sound;
     }
+    if (has_trailer) return verify_trailer();
     if (at_ != file_.size()) return corrupt_segment("header", "file size differs");
     return {};
   }
@@ -45,15 +50,31 @@ class file_verifier {
     return {};
   }
 
-  result<void> verify_section(std::uint64_t container_at, const section_entry& entry) {
-    if (auto skipped = skip_padding(container_at + entry.offset); !skipped) return skipped;
+  result<std::uint32_t> checksum_up_to(std::uint64_t end) {
     section_checksum checksum;
-    for (const auto end = at_ + entry.size; at_ < end;) {
+    while (at_ < end) {
       const auto chunk = read(std::min<std::uint64_t>(segment_crc_piece, end - at_));
       if (!chunk) return chunk.error();
       checksum.add(*chunk);
     }
-    if (checksum.value() != entry.crc) return corrupt_segment(name_of(entry.kind), "checksum differs");
+    return checksum.value();
+  }
+
+  result<void> verify_section(std::uint64_t container_at, const section_entry& entry) {
+    if (auto skipped = skip_padding(container_at + entry.offset); !skipped) return skipped;
+    const auto checksum = checksum_up_to(at_ + entry.size);
+    if (!checksum) return checksum.error();
+    if (*checksum != entry.crc) return corrupt_segment(name_of(entry.kind), "checksum differs");
+    return {};
+  }
+
+  result<void> verify_trailer() {
+    if (auto skipped = skip_padding(aligned_offset(at_)); !skipped) return skipped;
+    const auto checksum = checksum_up_to(file_.size() - trailer_checksum_bytes);
+    if (!checksum) return checksum.error();
+    const auto stored = read(trailer_checksum_bytes);
+    if (!stored) return stored.error();
+    if (byte_reader(*stored).fixed<std::uint32_t>() != *checksum) return corrupt_segment("trailer", "checksum differs");
     return {};
   }
 
@@ -63,6 +84,7 @@ class file_verifier {
 };
 
 result<void> verify_mapping(const segment& loaded, const read_pacer& pace) {
+  if (loaded.paged() != nullptr) return {};  // each block is verified when it is read
   const auto& mapping = loaded.mapping();
   // Reading the file shows the same page cache, without making the pages resident in this process.
   if (const auto file = file_reader::open(mapping.path()); file && mapping.guard().shows(mapping.path()))

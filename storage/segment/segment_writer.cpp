@@ -12,7 +12,9 @@
 #include "storage/segment/graph_checkpoint.hpp"
 #include "storage/segment/link_reuse.hpp"
 #include "storage/segment/segment.hpp"
+#include "storage/segment/segment_trailer.hpp"
 #include "storage/segment/space_rows.hpp"
+#include "storage/segment/stored_index.hpp"
 
 namespace waggle {
 namespace {
@@ -35,7 +37,7 @@ class writer {
   }
 
   result<void> run() {
-    const auto has_vector = [](const picked_row& r) { return !r.source->row(r.number).vector.empty(); };
+    const auto has_vector = [](const picked_row& r) { return !r.source->keys(r.number).vector.empty(); };
     const bool column = plan_.dimension != 0 && std::all_of(rows_.begin(), rows_.end(), has_vector);
     const auto spaces = rows_by_space(plan_, rows_, !column);
     write_keys();
@@ -44,14 +46,17 @@ class writer {
     write_sparse();
     write_text();
     segment_header header{plan_.key, plan_.measure, plan_.dimension, rows_.size(), plan_.range};
-    header.extended = !column || !spaces.empty() || plan_.measure == metric::manhattan;
+    header.extended = !column || !spaces.empty() || plan_.measure == metric::manhattan || plan_.paged_as;
     header.spaces = static_cast<std::uint32_t>(spaces.size());
     if (column && plan_.graph)
       if (auto done = write_graph(header, {"", default_layout(plan_.measure, plan_.dimension), *plan_.graph}, plan_.earlier, plan_.product_codes); !done) return done;
     end_container(header);
+    const segment_outline first{header, table_, file_.size()};
     for (const auto& space : spaces)
       if (auto done = write_space(space); !done) return done;
     if (cancel_) return failure(ec::shutting_down);
+    if (plan_.paged_as)
+      if (auto done = write_trailer(first); !done) return done;
     for (const auto* source : plan_.sources) source->drop_pages();
     return file_.commit();
   }
@@ -59,6 +64,30 @@ class writer {
  private:
   void end_container(const segment_header& header) {
     file_.overwrite(container_at_, encode_header(header, table_, file_.size() - container_at_));
+  }
+
+  /// What has been written is a file of version 2. Opening that verifies it, and computes what the trailer stores.
+  result<std::string> compute_indexes() {
+    if (!has_index_) return std::string();
+    if (auto done = file_.flush(); !done) return done.error();
+    const auto opened = open_segment(file_.temp_path(), plan_.key, plan_.measure, plan_.dimension, *plan_.paged_as, plan_.indexed);
+    if (!opened) return opened.error();
+    auto indexes = encode_stored_indexes(**opened);
+    if (auto sound = (*opened)->mapping().check(); !sound) return sound.error();
+    return indexes;
+  }
+
+  result<void> write_trailer(segment_outline first) {
+    auto indexes = compute_indexes();
+    if (!indexes) return indexes.error();
+    first.header.has_trailer = true;
+    file_.overwrite(0, encode_header(first.header, first.table, first.bytes));
+    file_.align(segment_alignment);
+    if (auto done = file_.flush(); !done) return done;
+    const auto written = mapped_file::open(file_.temp_path());
+    if (!written) return written.error();
+    file_.append(encode_trailer(std::move(*indexes), written->bytes()));
+    return written->check();
   }
 
   result<void> write_space(const space_rows& rows) {
@@ -86,9 +115,9 @@ class writer {
         for (const entry& e : rows.entries) out(bytes_of(at += e.values.size()));
       });
     if (sparse) each(section::sparse_indices, [](auto&& out, const entry& e) { out(bytes_of(e.indices)); });
-    each(sparse ? section::sparse_values : section::vectors, [](auto&& out, const entry& e) { out(bytes_of(e.values)); });
+    each(sparse ? section::sparse_values : section::vectors, [this](auto&& out, const entry& e) { out(bytes_of(e.source->read_floats(e.values, floats_))); });
     if (layout.kind == vector_kind::dense && layout.measure == metric::cosine)
-      each(section::inverse_norms, [](auto&& out, const entry& e) { out(bytes_of(inverse_norm(e.values))); });
+      each(section::inverse_norms, [this](auto&& out, const entry& e) { out(bytes_of(inverse_norm(e.source->read_floats(e.values, floats_)))); });
     const segment_header header{plan_.key, layout.measure, layout.dimension, rows.entries.size(), plan_.range, true};
     if (rows.has_graph)
       if (auto done = write_graph(header, rows.space, nullptr, rows.space.quantization == "pq"); !done) return done;
@@ -119,7 +148,7 @@ class writer {
   template <class Bytes>
   void write_each(section kind, Bytes&& bytes) {
     write_section(kind, [&](auto&& out) {
-      for (const auto& r : rows_) out(bytes(r.source->row(r.number)));
+      for (const auto& r : rows_) out(bytes(r.source->keys(r.number)));
     });
   }
 
@@ -130,7 +159,7 @@ class writer {
       std::uint64_t at = 0;
       out(bytes_of(at));
       for (const auto& r : rows_) {
-        at += size(r.source->row(r.number));
+        at += size(r.source->keys(r.number));
         out(bytes_of(at));
       }
     });
@@ -138,7 +167,7 @@ class writer {
 
   void write_keys() {
     write_section(section::seqs, [&](auto&& out) {
-      for (const auto& r : rows_) out(bytes_of(r.source->row(r.number).seq.value));
+      for (const auto& r : rows_) out(bytes_of(r.source->keys(r.number).seq.value));
     });
     write_offsets(section::id_offsets, [](const row_fields& r) { return r.id.size(); });
     write_each(section::id_bytes, [](const row_fields& r) { return r.id; });
@@ -150,22 +179,24 @@ class writer {
   void write_payloads() {
     write_offsets(section::payload_offsets, [](const row_fields& r) { return r.payload.size(); });
     write_section(section::payload_bytes, [&](auto&& out) {
-      for (const auto& r : rows_) out(r.source->row(r.number).payload);
+      for (const auto& r : rows_) out(r.source->partial_row(r.number, row_parts::payload).payload);
       out(std::string(segment_payload_padding, '\0'));
     });
   }
 
   void write_vectors() {
-    write_each(section::vectors, [](const row_fields& r) { return bytes_of(r.vector); });
+    write_section(section::vectors, [&](auto&& out) {
+      for (const auto& r : rows_) out(bytes_of(r.source->read_floats(r.source->keys(r.number).vector, floats_)));
+    });
     if (plan_.measure != metric::cosine) return;
     write_section(section::inverse_norms, [&](auto&& out) {
-      for (const auto& r : rows_) out(bytes_of(r.source->row(r.number).inverse_norm));
+      for (const auto& r : rows_) out(bytes_of(r.source->keys(r.number).inverse_norm));
     });
   }
 
   void write_sparse() {
     bool any = false;
-    for (const auto& r : rows_) any = any || !r.source->row(r.number).sparse.empty();
+    for (const auto& r : rows_) any = any || !r.source->keys(r.number).sparse.empty();
     if (!any) return;
     write_offsets(section::sparse_offsets, [](const row_fields& r) { return r.sparse.indices.size(); });
     write_each(section::sparse_indices, [](const row_fields& r) { return bytes_of(r.sparse.indices); });
@@ -174,6 +205,7 @@ class writer {
 
   void write_text() {
     const auto postings = text_section(plan_, rows_, cancel_);
+    has_index_ = !postings.empty();
     if (!postings.empty()) write_section(section::text, [&](auto&& out) { out(postings); });
   }
 
@@ -195,6 +227,7 @@ class writer {
   /// Builds over the vectors where they already lie in the file, so that a large merge needs no second copy in memory.
   result<void> write_graph(const segment_header& of, const vector_space& space, const earlier_graph* earlier, bool with_codes) {
     if (of.rows == 0) return {};
+    has_index_ = true;
     if (auto done = file_.flush(); !done) return done;
     for (const auto* source : plan_.sources) source->drop_pages();
     auto written = mapped_file::open(file_.temp_path());
@@ -234,6 +267,8 @@ class writer {
   section_table table_;  ///< of that container
   static constexpr std::size_t pieces_between_slices = 16;
   std::size_t pieces_ = 0;
+  std::vector<float> floats_;  ///< of a row of a paged source
+  bool has_index_ = false;
 };
 
 }  // namespace

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "base/error.hpp"
+#include "storage/index/encoding.hpp"
 #include "storage/segment/row_source.hpp"
 #include "storage/segment/segment_format.hpp"
 #include "storage/segment/text_section.hpp"
@@ -41,6 +42,8 @@ struct segment_plan {
   std::size_t checkpoint_rows = 0;
   link_reuse* reuse = nullptr;  ///< is asked once for each graph
   std::span<const indexed_text> texts = {};  ///< of any of the rows' sources
+  /// Set: the file gets a trailer, so that it can be paged, with these codes for the default vector and those of `indexed` for the others.
+  std::optional<encoding> paged_as = std::nullopt;
 };
 
 /// Whether files in this directory are encrypted, and so are held on the heap.

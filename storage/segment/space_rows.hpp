@@ -7,7 +7,8 @@ namespace waggle {
 struct space_rows {
   struct entry {
     std::uint64_t seq = 0;
-    std::span<const float> values;
+    const row_source* source = nullptr;
+    std::span<const float> values;  ///< for its `read_floats`
     std::span<const std::uint32_t> indices;
   };
   vector_space space;  ///< with the settings of the plan, if that has it

@@ -20,7 +20,8 @@ class text_merger {
       if (cancel_) return;
       end_slice_if_over();
       const auto row = next_row_++;
-      const auto content = searched_text(picked.source->row(picked.number).payload, analysis_);
+      const auto content =
+          searched_text(picked.source->partial_row(picked.number, row_parts::payload).payload, analysis_);
       if (!content) continue;
       const auto keep = [&](std::string_view word, std::uint64_t) { words_.add(row, word); };
       const auto document = analyze_document(*content, keep, analysis_);

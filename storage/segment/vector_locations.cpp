@@ -21,14 +21,15 @@ result<vector_locations> vector_locations::read(const std::string& path, const s
   const auto file = file_reader::open(path);
   if (!file) return file.error();
   vector_locations out;
-  for (std::uint64_t next = 0; next < file->size();) {
+  for (std::uint64_t next = 0, containers = 1; containers > 0; --containers) {
     const auto at = next;
     const auto header = file->read(at, segment_header_bytes);
     if (!header) return header.error();
     const auto outline = read_outline(*header, file->size() - at);
     if (!outline) return outline.error();
     if (outline->header.key != expected) return corrupt_segment("header", "belongs to another shard");
-    next = (at + outline->bytes + segment_alignment - 1) / segment_alignment * segment_alignment;
+    containers += outline->header.spaces;
+    next = aligned_offset(at + outline->bytes);
     const auto* vectors = outline->table.find(section::vectors);
     if (!vectors) continue;
     const auto bytes_of = [&](section kind) {

@@ -84,6 +84,7 @@ result<bool> build_job::write(const std::string& path, built_segment& built, con
   plan.checkpoint_rows = checkpoint_rows;
   plan.texts = texts;
   plan.reuse = &reuse;
+  if (spills ? pages_spills(config_) : writes_paged_files(config_)) plan.paged_as = config_.vectors_as;
   const auto written = write_segment(path, plan, rows, cancel);
   auto lenders = donors_;
   std::erase_if(lenders, [&reuse](const source& donor) { return !donor.run->file() || !reuse.used(*donor.run->file()); });
@@ -112,7 +113,7 @@ result<built_segment> build_job::run(const std::atomic<bool>& cancel) const {
     if (!*any) return built;
   }
   if (kind_ != job_kind::index) {
-    auto opened = open_segment(path, config_.key, config_.measure, config_.dimension, config_.vectors_as, config_.spaces);
+    auto opened = open_segment(path, config_.key, config_.measure, config_.dimension, config_.vectors_as, config_.spaces, config_.blocks);
     const bool unusable = !opened && (opened.error().code == ec::corrupt_data || opened.error().code == ec::not_found);
     if (unusable && kind_ == job_kind::reopen) sources_.front().run->file()->mapping().guard().mark_damaged();
     if (!opened) return opened.error();

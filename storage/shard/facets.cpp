@@ -210,7 +210,8 @@ class facet_counter {
     json_parser parser;
     candidate_rows(part).for_each(0, part.count(), [&](std::uint32_t row) {
       work_limit::check();
-      const auto payload = part.rows().row(row).payload;
+      const auto fields = part.rows().partial_row(row, row_parts::payload);
+      const auto payload = fields.payload;
       if (payload.empty() || !accepts_(part, row)) return;
       count_payloads_parsed(1);
       const auto count = [&](const json_value& value) {

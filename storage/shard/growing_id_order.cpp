@@ -14,7 +14,7 @@ constexpr std::size_t inserted_rows_max = 1024;
 
 std::vector<std::uint32_t> with_rows_up_to(std::span<const std::uint32_t> known, std::size_t end,
                                            const row_source& source, id_collation by) {
-  const auto key_of = [&](std::uint32_t number) { return sort_key(source.row(number), by); };
+  const auto key_of = [&](std::uint32_t number) { return sort_key(source.keys(number), by); };
   std::vector<std::pair<id_place, std::uint32_t>> added;
   added.reserve(end - known.size());
   for (auto number = static_cast<std::uint32_t>(known.size()); number < end; ++number)

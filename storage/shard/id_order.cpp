@@ -39,7 +39,7 @@ void id_order::sort_block() {
   const auto first = blocks_.size(), end = std::min(rows_, first + sort_block_rows);
   std::vector<std::pair<id_place, std::uint32_t>> block;
   block.reserve(end - first);
-  for (auto n = first; n < end; ++n) block.emplace_back(sort_key(source_.row(n), by_), static_cast<std::uint32_t>(n));
+  for (auto n = first; n < end; ++n) block.emplace_back(sort_key(source_.keys(n), by_), static_cast<std::uint32_t>(n));
   std::sort(block.begin(), block.end(), [](const auto& a, const auto& b) { return a.first < b.first; });
   for (const auto& entry : block) blocks_.push_back(entry.second);
   push_head(first);
@@ -56,7 +56,7 @@ void id_order::merge_step() {
 }
 
 void id_order::push_head(std::size_t at) {
-  heads_.push_back({sort_key(source_.row(blocks_[at]), by_), at});
+  heads_.push_back({sort_key(source_.keys(blocks_[at]), by_), at});
   std::push_heap(heads_.begin(), heads_.end());
 }
 

@@ -49,7 +49,9 @@ void count_unindexed(const partly_indexed& rest, std::size_t stride, std::span<c
     work_limit::check();
     const auto rows = std::min(stride, rest.part.count() - first);
     const auto row = first + finish_hash(first) % rows;
-    const auto payload = rest.part.visible(row) ? rest.part.rows().row(row).payload : std::string_view();
+    if (!rest.part.visible(row)) continue;
+    const auto fields = rest.part.rows().partial_row(row, row_parts::payload);
+    const auto payload = fields.payload;
     if (payload.empty()) continue;
     count_payloads_parsed(1);
     const auto root = parser.parse_padded(payload);

@@ -7,6 +7,7 @@
 #include "storage/shard/match_cache.hpp"
 #include "storage/shard/memory_lists.hpp"
 #include "storage/shard/ranking.hpp"
+#include "storage/shard/row_gatherer.hpp"
 #include "storage/shard/scatter.hpp"
 
 namespace waggle {
@@ -108,9 +109,10 @@ class page_collector {
     std::sort(page_.begin(), page_.end());
     std::vector<found_row> out;
     out.reserve(page_.size());
+    row_gatherer rows(query_.vectors);
     for (const auto& one : page_) {
       step();
-      out.push_back({one.part->part->rows, one.part->rows().row(one.number)});
+      out.push_back({one.part->part->rows, rows.read(one.part->rows(), one.number)});
     }
     return out;
   }
@@ -197,7 +199,7 @@ class page_collector {
   }
 
   candidate candidate_at(const searched_part& part, std::uint32_t number) const {
-    return {sort_key(part.rows().row(number), query_.by), &part, number};
+    return {sort_key(part.rows().keys(number), query_.by), &part, number};
   }
   bool before_cursor(const candidate& one) const { return query_.from && one.key < *query_.from; }
   bool fits(const candidate& one) const { return page_.size() < query_.limit || one < page_.front(); }
@@ -221,9 +223,9 @@ std::vector<const shard_view*> view_pointers(shard_view::views shards) {
 }
 
 std::vector<found_row> rows_after(std::span<const shard_view* const> shards, const filter* accept, std::size_t limit,
-                                  std::string_view after_id) {
+                                  std::string_view after_id, bool vectors = true) {
   const auto successor = std::string(after_id) + '\0';
-  listing_query query{accept, limit, id_collation::bytes, std::nullopt};
+  listing_query query{accept, limit, id_collation::bytes, std::nullopt, vectors};
   if (!after_id.empty()) query.from = id_place{successor, false};
   return page_collector(shards, query).run();
 }
@@ -247,7 +249,7 @@ std::vector<found_row> shard_view::list(views shards, const listing_query& query
 std::vector<found_row> shard_view::matching(views shards, const filter* accept, std::size_t limit,
                                             std::string_view after_id, bool vectors) {
   if (const auto* line = line_of(shards)) return scatter::matching(*line, accept, limit, after_id, vectors);
-  return rows_after(view_pointers(shards), accept, limit, after_id);
+  return rows_after(view_pointers(shards), accept, limit, after_id, vectors);
 }
 
 std::vector<found_row> shard_view::matching(const filter* accept, std::size_t limit, std::string_view after_id) const {

@@ -6,6 +6,7 @@
 
 #include "storage/payload/read_counters.hpp"
 #include "storage/shard/ranking.hpp"
+#include "storage/shard/row_gatherer.hpp"
 
 namespace waggle {
 namespace {
@@ -65,6 +66,7 @@ class filtered_parts {
     std::vector<found_row> sample;
     std::unordered_set<std::size_t> taken;
     std::size_t draws = 0;
+    row_gatherer drawn;
     for (; draws < draws_max && sample.size() < limit; ++draws) {
       if (draws % matched_rows_per_check == 0) work_limit::check();
       const auto position = random_below(rows);
@@ -72,7 +74,7 @@ class filtered_parts {
       const auto& part = parts_[static_cast<std::size_t>(start - starts.begin())];
       const auto row = static_cast<std::uint32_t>(position - *start);
       if (part.visible(row) && accepts_(part, row) && taken.insert(position).second)
-        sample.push_back({part.part->rows, part.rows().row(row)});
+        sample.push_back({part.part->rows, drawn.read(part.rows(), row)});
     }
     count_rows_read(draws);
     return sample;
@@ -81,11 +83,12 @@ class filtered_parts {
   std::vector<found_row> reservoir_sample(std::size_t limit) const {
     std::vector<found_row> sample;
     std::size_t matches = 0;
+    row_gatherer drawn;
     for_each([&](const searched_part& part, std::uint32_t row) {
       const auto slot = ++matches <= limit ? sample.size() : random_below(matches);
       if (slot >= limit) return;
       if (slot == sample.size()) sample.emplace_back();
-      sample[slot] = {part.part->rows, part.rows().row(row)};
+      sample[slot] = {part.part->rows, drawn.read(part.rows(), row)};
     });
     std::ranges::shuffle(sample, sampling_engine());
     return sample;
@@ -103,12 +106,13 @@ void each_matching_row(shard_view::views shards, const filter& accept,
                        const std::function<void(const std::shared_ptr<const row_run>&, const row_fields&)>& visit) {
   constexpr std::uint32_t window_rows = 4096;
   std::uint32_t window = 0;
+  row_gatherer visited;
   filtered_parts(shards, accept).for_each([&](const searched_part& part, std::uint32_t row) {
     // `visit` may read the floats of a quantized segment, which are not meant to stay in memory.
     if (row / window_rows > window && part.rows().file() != nullptr) part.rows().file()->let_go();
     window = row / window_rows;
     work_limit::check();
-    visit(part.part->rows, part.rows().row(row));
+    visit(part.part->rows, visited.read(part.rows(), row));
   });
 }
 

@@ -7,7 +7,7 @@ shard_lib = static_library('waggle_shard',
   custom_target(kwargs: core_unit, output: 'shard.unity.cpp', input: [
     'build_job.cpp', 'build_plan.cpp', 'byte_arena.cpp', 'match_scan.cpp', 'mutable_segment.cpp', 'row_run.cpp',
     'shard_core.cpp', 'shard_view.cpp', 'stored_vectors.cpp',
-    'paging.cpp', 'spill.cpp',
+    'paging.cpp', 'row_gatherer.cpp', 'spill.cpp',
     'incomplete_rows.cpp', 'space_indexes.cpp', 'space_search.cpp', 'view_damage.cpp']),
   custom_target(kwargs: core_unit, output: 'listing.unity.cpp', input: [
     'growing_id_order.cpp', 'id_order.cpp', 'listing.cpp', 'match_cache.cpp', 'sparse_search.cpp', 'text_search.cpp']),

@@ -7,6 +7,7 @@
 #include "storage/payload/column_cache.hpp"
 #include "storage/payload/order_key.hpp"
 #include "storage/shard/candidate_rows.hpp"
+#include "storage/shard/row_gatherer.hpp"
 
 namespace waggle {
 namespace {
@@ -22,7 +23,7 @@ constexpr std::size_t skips_per_lookup = 16;
 constexpr std::size_t ordered_rows_per_check = 1024;
 
 id_place tie_breaker(const row_run& run, std::uint32_t row) {
-  const auto fields = run.row(row);
+  const auto fields = run.keys(row);
   return {fields.id, fields.integer_id};
 }
 
@@ -85,8 +86,9 @@ class ordered_page {
   std::vector<ordered_row> rows() const {
     std::vector<ordered_row> out;
     out.reserve(entries_.size());
+    row_gatherer found;
     for (const auto& one : entries_)
-      out.push_back({{one.part->part->rows, one.part->rows().row(one.row)}, rank_of(one.rank)});
+      out.push_back({{one.part->part->rows, found.read(one.part->rows(), one.row)}, rank_of(one.rank)});
     return out;
   }
 
@@ -273,7 +275,8 @@ class order_merge {
     json_parser parser;
     scan(part, 0, searched.count(), [&](std::uint32_t row, const auto& add) {
       work_limit::check();
-      const auto payload = searched.rows().row(row).payload;
+      const auto fields = searched.rows().partial_row(row, row_parts::payload);
+      const auto payload = fields.payload;
       if (payload.empty()) return;
       count_payloads_parsed(1);
       if (const auto root = parser.parse(payload))

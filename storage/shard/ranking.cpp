@@ -3,6 +3,7 @@
 #include <cmath>
 #include <limits>
 
+#include "storage/shard/row_gatherer.hpp"
 #include "storage/shard/stored_vectors.hpp"
 #include "storage/text/row_set.hpp"
 
@@ -83,10 +84,11 @@ void ranking::offer(std::uint32_t part, std::uint32_t row, float distance) {
 std::vector<search_hit> ranking::take(bool vectors) {
   std::sort(heap_.begin(), heap_.end(), [this](const entry& a, const entry& b) { return before(a, b); });
   std::vector<search_hit> hits(heap_.size());
+  row_gatherer rows(vectors);
   for (std::size_t i = 0; i < hits.size(); ++i) {
     const auto& e = heap_[i];
     auto& hit = hits[i];
-    hit.row = parts_[e.part].part->rows->row(e.row);
+    hit.row = rows.read(parts_[e.part].rows(), e.row);
     // Whoever writes the answer reads them next, one after the other.
     __builtin_prefetch(hit.row.id.data());
     __builtin_prefetch(hit.row.payload.data());

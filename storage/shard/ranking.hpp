@@ -61,7 +61,7 @@ class row_acceptor {
     }
     ++evaluations_;
     work_limit::check();
-    const auto fields = part.rows().row(row);
+    const auto fields = part.rows().partial_row(row, row_parts::payload);
     return filter_->matches(fields.id, fields.payload, true, fields.vectors);
   }
 
@@ -97,7 +97,7 @@ class ranking {
     std::uint32_t part;
     std::uint32_t row;
   };
-  std::string_view id_of(const entry& e) const { return parts_[e.part].rows().row(e.row).id; }
+  std::string_view id_of(const entry& e) const { return parts_[e.part].rows().keys(e.row).id; }
   bool before(const entry& a, const entry& b) const {
     return a.score != b.score ? a.score > b.score : id_of(a) < id_of(b);
   }

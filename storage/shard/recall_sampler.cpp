@@ -4,6 +4,7 @@
 
 #include "base/work_limit.hpp"
 #include "storage/shard/ef_choice.hpp"
+#include "storage/shard/row_run.hpp"
 
 namespace waggle {
 namespace {
@@ -25,6 +26,11 @@ std::vector<float> scores_of(const search_hits& hits) {
   return scores;
 }
 
+/// An exact search would read all of its vectors from the disk.
+bool is_on_disk(const shard_view::view_ptr& view) {
+  return std::ranges::any_of(view->parts(), [](const auto& part) { return part.rows->file() && part.rows->file()->paged(); });
+}
+
 }  // namespace
 
 void recall_sampler::saw(shard_view::views shards, const vector_query& query, const search_hits& hits) {
@@ -33,6 +39,7 @@ void recall_sampler::saw(shard_view::views shards, const vector_query& query, co
   if (query.exact || query.accept || query.threshold) return;
   const auto now = clock::now();
   if (now.time_since_epoch().count() < rests_until_.load(std::memory_order_relaxed)) return;
+  if (std::ranges::any_of(shards, is_on_disk)) return;
   if (to_pass_.fetch_sub(1, std::memory_order_relaxed) > 0 || at_work_.exchange(true)) return;
   auto what = std::make_shared<const sample>(sample{{shards.begin(), shards.end()}, {query.vector.begin(), query.vector.end()}, scores_of(hits),
                                                     query.limit, query.ef == 0 && shards.front()->choice()});

@@ -108,6 +108,8 @@ class sealed_run final : public row_run {
   explicit sealed_run(std::shared_ptr<const segment> file);
   ~sealed_run() override;
   row_fields row(std::size_t number) const override { return file_->row(number); }
+  row_fields partial_row(std::size_t number, row_parts parts) const override { return file_->partial_row(number, parts); }
+  std::span<const float> read_floats(std::span<const float> unread, std::vector<float>& buffer) const override { return file_->read_floats(unread, buffer); }
   const document_terms* terms(std::size_t) const override { return nullptr; }
   stretch stretch_at(std::size_t row) const override;
   const segment* file() const override { return file_.get(); }

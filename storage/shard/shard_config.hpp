@@ -15,6 +15,7 @@
 
 namespace waggle {
 
+class block_cache;
 class recall_sampler;
 class segment;
 
@@ -47,7 +48,10 @@ struct shard_config {
   std::vector<declared_index> indexes = {};
   std::vector<vector_space> spaces = {};  ///< how named vectors are indexed; rows may have others
   text_analysis analysis = {};            ///< of new rows and files; older ones may have another
+  std::shared_ptr<block_cache> blocks = nullptr;  ///< set: the shard is on disk, and its files are paged (ADR 0122)
 };
+/// Whether its new files get a trailer, which earlier releases cannot read.
+bool writes_paged_files(const shard_config& config);
 
 /// A segment file that the owner has on record. `file` is a name inside the shard's directory.
 struct segment_ref {

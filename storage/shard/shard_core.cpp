@@ -75,7 +75,7 @@ shard_core::opened shard_core::open(shard_config config, std::vector<segment_ref
     const auto& c = core.config_;
     auto file = [&]() -> result<std::shared_ptr<const segment>> {
       if (opener) return opener(ref);
-      auto read = open_segment(c.directory + "/" + ref.file, c.key, c.measure, c.dimension, c.vectors_as, c.spaces);
+      auto read = open_segment(c.directory + "/" + ref.file, c.key, c.measure, c.dimension, c.vectors_as, c.spaces, c.blocks);
       if (!read) return read.error();
       return std::shared_ptr<const segment>(std::move(*read));
     }();
@@ -121,7 +121,7 @@ std::vector<seq_range> shard_core::missing_ranges() const {
 
 void shard_core::count_row(const row_run& run, std::size_t row, bool added) {
   const auto length = run.text_length(row);
-  const auto bytes = row_bytes(run.row(row));
+  const auto bytes = row_bytes(run.keys(row));
   if (added) {
     live_.rows += 1, live_.bytes += bytes, live_.text_length += length, live_.text_rows += length != 0;
   } else {
@@ -207,7 +207,7 @@ std::vector<seq_no> shard_core::retain(seq_range range, std::span<const seq_no> 
   const auto visit = [&](unit& u) {
     if (!overlap(u.range, range)) return;
     for (std::size_t row = 0; row < u.rows; ++row) {
-      const auto seq = u.run->row(row).seq;
+      const auto seq = u.run->keys(row).seq;
       if (seq < range.first || seq > range.last) continue;
       while (next != live.end() && *next < seq) absent.push_back(*next++);
       const bool stays = next != live.end() && *next == seq;
@@ -307,15 +307,22 @@ bool shard_core::is_outdated(const unit& u) const {
 }
 
 bool shard_core::is_opened_otherwise(const unit& u) const {
-  return !u.file.empty() && (u.run->file()->vectors_as() != config_.vectors_as || state_of_spaces(*u.run->file(), config_).opened_otherwise);
+  const auto* file = u.run->file();
+  return file && (has_other_codes(*file, config_) || (file->paged() != nullptr) != (config_.blocks && file->header().has_trailer));
 }
+
+bool shard_core::lacks_trailer(const unit& u) const { return !u.file.empty() && writes_paged_files(config_) && !u.run->file()->header().has_trailer; }
 
 bool shard_core::has_outdated_terms(const unit& u) const {
   const auto* analysis = u.run->analysis();
   return analysis && !analysis->indexes_like(config_.analysis);
 }
 
-bool shard_core::opens_as_wanted(const segment& file) const { return file.opens_as(config_.vectors_as) && !state_of_spaces(file, config_).lacks_codes; }
+bool shard_core::opens_as_wanted(const segment& file) const {
+  // A paged file has only the codes that it was written with.
+  if (config_.blocks && file.header().has_trailer) return !file.paged() || !has_other_codes(file, config_);
+  return file.opens_as(config_.vectors_as) && !state_of_spaces(file, config_).lacks_codes;
+}
 
 shard_view::space_views shard_core::views_of_spaces(const std::vector<shard_view::part>& parts) {
   struct collected {
@@ -361,7 +368,7 @@ shard_view::space_views shard_core::views_of_spaces(const std::vector<shard_view
 std::shared_ptr<const shard_view> shard_core::publish() {
   std::vector<shard_view::part> parts;
   parts.reserve(units_.size() + 1);
-  for (const auto& u : units_) parts.push_back({u.run, u.rows, u.live(), is_outdated(u) || is_opened_otherwise(u) || has_outdated_terms(u)});
+  for (const auto& u : units_) parts.push_back({u.run, u.rows, u.live(), is_outdated(u) || is_opened_otherwise(u) || has_outdated_terms(u) || lacks_trailer(u)});
   if (active_unit_.rows != 0) parts.push_back({active_, active_unit_.rows, active_unit_.live()});
   published_ = last_seq_;
   walk_lessons lessons{config_.hnsw.ef_search == 0 ? choice_ : nullptr, config_.sampler};

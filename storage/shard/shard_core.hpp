@@ -48,6 +48,8 @@ class shard_core {
   void set_encoding(encoding vectors_as) { config_.vectors_as = vectors_as; }
   /// As `set_hnsw` and `set_encoding`, for the named vectors.
   void set_spaces(std::vector<vector_space> spaces) { config_.spaces = std::move(spaces); }
+  /// Likewise; files that cannot be paged are due to be built again.
+  void set_block_cache(std::shared_ptr<block_cache> blocks) { config_.blocks = std::move(blocks); }
   /// Files whose terms another analysis made are due again, and are searched by theirs until then.
   void set_analysis(text_analysis analysis);
   /// Files that have others are due to get these.
@@ -133,6 +135,7 @@ class shard_core {
   void note_end(seq_no row, std::int64_t at_ms);
   bool is_outdated(const unit& u) const;
   bool is_opened_otherwise(const unit& u) const;
+  bool lacks_trailer(const unit& u) const;
   bool has_outdated_terms(const unit& u) const;
   void count_live_rows(const unit& u, bool added);
   shard_outline outline() const;

@@ -3,6 +3,7 @@
 #include <cstdio>
 #include <utility>
 
+#include "storage/format_gate.hpp"
 #include "storage/segment/segment_writer.hpp"
 #include "storage/shard/seal_policy.hpp"
 #include "storage/shard/shard_core.hpp"
@@ -22,6 +23,10 @@ std::string file_name(const seq_range& range, std::uint64_t number, const hnsw_p
 }
 
 }  // namespace
+
+bool writes_paged_files(const shard_config& config) {
+  return config.blocks && format_gate::allows(format_gate::release_0_3);
+}
 
 std::optional<build_job> shard_core::next_job(bool new_files, write_pace pace) {
   if (job_out_) return std::nullopt;
@@ -54,7 +59,7 @@ shard_outline shard_core::outline() const {
     if (const auto* file = u.run->file()) {
       const bool other_graph = is_outdated(u);
       run.sealed = !is_spill(u.file);
-      run.outdated = other_graph || has_outdated_terms(u) || !opens_as_wanted(*file);
+      run.outdated = other_graph || has_outdated_terms(u) || !opens_as_wanted(*file) || lacks_trailer(u);
       run.linked = !other_graph && (file->graph() || state_of_spaces(*file, config_).any_graph);
     } else {
       run.heap_bytes = u.run->bytes().total();
@@ -62,7 +67,7 @@ shard_outline shard_core::outline() const {
     }
   }
   shard.runs.push_back({false, active_unit_.rows, active_unit_.live()});
-  shard.may_spill = shard.may_spill && !carried_ && !holds_files_in_memory(config_.directory);
+  shard.may_spill = shard.may_spill && !carried_ && spills_free_memory(config_);
   if (carried_) shard.bounds.step_rows = shard.bounds.segment_rows_max;  // a carried graph is of use only as a whole
   return shard;
 }

@@ -13,7 +13,9 @@ file_figures shard_view::files(views shards) {
     for (const auto& part : view->parts()) {
       ++all.runs;
       const auto* file = part.rows->file();
-      if (file) all.encodings |= std::uint64_t{1} << static_cast<unsigned>(file->vectors_as());
+      // The codes of a paged file need not be the collection's. It counts as none of them, or as all while it is outdated.
+      if (file && file->paged()) all.encodings |= part.outdated ? ~std::uint64_t{0} : 0;
+      if (file && !file->paged()) all.encodings |= std::uint64_t{1} << static_cast<unsigned>(file->vectors_as());
       const auto has_graph = [](const auto& space) { return space->graph() != nullptr; };
       if (!file || !(file->graph() || std::ranges::any_of(file->spaces(), has_graph))) continue;
       ++all.graphs;

@@ -128,6 +128,7 @@ struct listing_query {
   std::size_t limit = 0;
   id_collation by = id_collation::bytes;
   std::optional<id_place> from;  ///< the least id; none for the first page
+  bool vectors = true;           ///< as in vector_query
 };
 
 class shard_view {
@@ -223,8 +224,7 @@ class shard_view {
   static std::size_t count(views shards, const filter* accept);
   std::size_t count(const filter* accept) const;
 
-  /// The first `limit` matching rows with an id greater than `after_id`, by id bytes ascending. For their vectors: `read_vectors`,
-  /// unless `vectors` says that nobody wants them.
+  /// The first `limit` matching rows with an id greater than `after_id`, by id bytes ascending. For their vectors: `read_vectors`; over a line, only with `vectors`.
   static std::vector<found_row> matching(views shards, const filter* accept, std::size_t limit,
                                          std::string_view after_id = {}, bool vectors = true);
   std::vector<found_row> matching(const filter* accept, std::size_t limit, std::string_view after_id = {}) const;

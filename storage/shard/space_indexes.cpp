@@ -32,4 +32,8 @@ space_index_state state_of_spaces(const segment& file, const shard_config& confi
   return state;
 }
 
+bool has_other_codes(const segment& file, const shard_config& config) {
+  return file.vectors_as() != config.vectors_as || state_of_spaces(file, config).opened_otherwise;
+}
+
 }  // namespace waggle

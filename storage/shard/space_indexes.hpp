@@ -14,5 +14,7 @@ struct space_index_state {
   bool opened_otherwise = false;  ///< with another quantization
 };
 space_index_state state_of_spaces(const segment& file, const shard_config& config);
+/// Whether the default column or a space was opened with another quantization.
+bool has_other_codes(const segment& file, const shard_config& config);
 
 }  // namespace waggle

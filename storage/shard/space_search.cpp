@@ -33,13 +33,16 @@ search_hits search_multivectors(shard_view::views in_space, const vector_query& 
   const auto parts = parts_of(addresses_of(in_space), query.accept);
   const row_acceptor accepts(query.accept, out.explain.filter_evaluations);
   ranking best(scoring_metric(space.layout), query.limit, query.threshold, parts);
+  std::vector<float> floats;
   for (std::uint32_t p = 0; p < parts.size(); ++p) {
     ++out.explain.runs_scanned;
     const auto score = [&](std::uint32_t number) {
       if (!parts[p].visible(number) || !accepts(parts[p], number)) return;
       ++out.explain.distances;
-      if (const auto stored = parts[p].rows().row(number).vectors.find(space))
-        best.offer(p, number, scorer.distance(*stored));
+      auto stored = parts[p].rows().keys(number).vectors.find(space);
+      if (!stored) return;
+      stored->values = parts[p].rows().read_floats(stored->values, floats);
+      best.offer(p, number, scorer.distance(*stored));
     };
     if (parts[p].selected)
       parts[p].selected->for_each(score);

@@ -21,6 +21,14 @@ segment_ref spill_of(seq_range range) {
   return {std::string(name).append(spill_ending), range};
 }
 
+bool spills_free_memory(const shard_config& config) {
+  return writes_paged_files(config) || !holds_files_in_memory(config.directory);
+}
+
+bool pages_spills(const shard_config& config) {
+  return writes_paged_files(config) && holds_files_in_memory(config.directory);
+}
+
 result<segment_ref> write_spill(const shard_config& config, seq_range range, std::span<row> rows) {
   spilled_rows source;
   std::vector<picked_row> picked;
@@ -39,6 +47,7 @@ result<segment_ref> write_spill(const shard_config& config, seq_range range, std
   auto ref = spill_of(range);
   segment_plan plan{config.key, config.measure, config.dimension, range, std::nullopt};
   plan.analysis = config.analysis;
+  if (pages_spills(config)) plan.paged_as = config.vectors_as;
   const std::atomic<bool> never{false};
   if (auto written = write_segment(config.directory + "/" + ref.file, plan, picked, never); !written)
     return written.error();

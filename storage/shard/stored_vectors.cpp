@@ -4,7 +4,7 @@
 #include <map>
 
 #include "base/work_limit.hpp"
-#include "storage/shard/row_run.hpp"
+#include "storage/shard/row_gatherer.hpp"
 
 namespace waggle {
 namespace {
@@ -37,8 +37,13 @@ void read_some(const vector_block& block, std::span<found_row* const> rows) {
 
 void read_vectors(std::span<found_row* const> rows) {
   std::map<const row_run*, std::vector<found_row*>> by_run;
+  row_gatherer paged;
   for (auto* found : rows) {
     if (!found->owner) continue;  // it came over a line
+    if (found->row.vectors_unread) {
+      work_limit::check();
+      paged.add_vectors(*found->owner->file(), found->row);
+    }
     const auto block = found->owner->stretch_at(0).block;
     const bool on_disk = block.reader && found->row.vector.data() >= block.data && found->row.vector.data() < block.row(block.count);
     if (on_disk) by_run[found->owner.get()].push_back(found);

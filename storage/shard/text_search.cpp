@@ -10,6 +10,7 @@
 #include "storage/shard/few_candidates.hpp"
 #include "storage/shard/memory_lists.hpp"
 #include "storage/shard/ranking.hpp"
+#include "storage/shard/row_gatherer.hpp"
 #include "storage/shard/scatter.hpp"
 #include "storage/shard/stored_vectors.hpp"
 #include "storage/text/bm25.hpp"
@@ -51,8 +52,9 @@ class text_part {
   bool has_phrases(const phrase_matcher& phrases, std::uint32_t row) const {
     work_limit::check();
     count_payloads_parsed(1);
-    if (const auto& fields = part_.rows().analysis()->fields) return phrases.matches_any(field_texts(part_.rows().row(row).payload, *fields));
-    const auto content = text_content(part_.rows().row(row).payload);
+    const auto read = part_.rows().partial_row(row, row_parts::payload);
+    if (const auto& fields = part_.rows().analysis()->fields) return phrases.matches_any(field_texts(read.payload, *fields));
+    const auto content = text_content(read.payload);
     return content && *content && phrases.matches(**content);
   }
 
@@ -110,14 +112,15 @@ void add_text_hits(std::span<const shard_view* const> shards, const text_query& 
   text_sources in(shards, query, analysis, out.explain.filter_evaluations);
   if (const auto* whole = query.whole; whole && whole->with_term.size() == in.terms.terms.size()) in.stats = {whole->documents, whole->length, whole->with_term};
   const auto& parts = in.parts;
-  const auto id_of = [&](const bm25_hit& hit) { return parts[hit.source]->rows().row(hit.row).id; };
+  const auto id_of = [&](const bm25_hit& hit) { return parts[hit.source]->rows().keys(hit.row).id; };
   const auto before = [&](const bm25_hit& a, const bm25_hit& b) { return id_of(a) < id_of(b); };
+  row_gatherer rows(query.vectors);
   for (const auto& found : bm25_search(in.all, in.terms, query.limit, in.stats, before)) {
     search_hit hit;
     hit.score = text_score(found.score, found.exact);
     if (query.threshold && hit.score < *query.threshold) break;
     hit.owner = parts[found.source]->part->rows;
-    hit.row = hit.owner->row(found.row);
+    hit.row = rows.read(*hit.owner, found.row);
     out.hits.push_back(std::move(hit));
   }
 }

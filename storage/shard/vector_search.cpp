@@ -231,6 +231,7 @@ class vector_search {
     // A filter that is asked afterwards may refuse most.
     bounds.wanted = accept_.accepts_all() || matches_only ? std::min(bounds.ef, query_.limit) : bounds.ef;
     if (!tuned_) bounds.cutoff = ranking_.bound();
+    if (part.rows().file()->paged()) bounds.read_within = ranking_.bound();
     static thread_local std::vector<neighbor> nearest;
     const auto stats = graph.search(prepared_, bounds, tuned_, accept, std::min(bounds.ef, bounds.wanted + ties_seen), nearest, scratch);
     explain_.visited_nodes += stats.visited_nodes;

@@ -75,7 +75,9 @@ result<std::vector<found_row>> verified_matching(shard_view::views shards, const
     for (const auto& part : view->parts()) {
       const auto* file = part.rows->file();
       if (!file) continue;
-      if (!found_rows_intact(*part.rows, page) || (first_or_last && !hides_no_match(*file, accept, after_id.empty())))
+      const bool is_verified = file->paged() != nullptr;  // block by block, as it was read
+      if (!is_verified &&
+          (!found_rows_intact(*part.rows, page) || (first_or_last && !hides_no_match(*file, accept, after_id.empty()))))
         file->mapping().guard().mark_damaged();
       damaged = damaged || file->damaged();
     }

@@ -5,7 +5,7 @@ text_lib = static_library('waggle_text', stopword_lists,
   custom_target(kwargs: core_unit, output: 'text.unity.cpp', input: [
     'analysis.cpp', 'analysis_settings.cpp', 'document_indexing.cpp', 'word_forms.cpp',
     'analyzer.cpp', 'begun_lists.cpp', 'bm25.cpp', 'bm25_ranking.cpp', 'chunking.cpp', 'document_terms.cpp',
-    'embedding.cpp', 'icu_words.cpp', 'phrases.cpp', 'postings.cpp', 'sealed_scorer.cpp', 'sparse_lists.cpp',
+    'embedding.cpp', 'icu_words.cpp', 'paged_postings.cpp', 'phrases.cpp', 'postings.cpp', 'sealed_scorer.cpp', 'sparse_lists.cpp',
     'field_analyzer.cpp', 'stemmer.cpp', 'stopwords.cpp', 'token_steps.cpp', 'word_lists.cpp']),
   custom_target(kwargs: core_unit, output: 'documents.unity.cpp', input: [
     'document_chunks.cpp', 'document_sections.cpp', 'inline_data.cpp', 'text_fields.cpp', 'token_estimate.cpp']),

@@ -152,9 +152,8 @@ void posting_cursor::skip_blocks(std::uint32_t row) {
   read();
 }
 
-result<postings_view> postings_view::open(std::span<const std::byte> bytes) {
-  const char* at = reinterpret_cast<const char*>(bytes.data());
-  byte_reader header(std::string_view(at, bytes.size()));
+result<postings_view> postings_view::open_directory(std::string_view directory, std::string_view section, bool& has_words) {
+  byte_reader header(directory);
   const auto magic = header.fixed<std::uint64_t>();
   const auto version = header.fixed<std::uint32_t>();
   const auto rows = header.fixed<std::uint32_t>();
@@ -167,25 +166,36 @@ result<postings_view> postings_view::open(std::span<const std::byte> bytes) {
   if ((version >= with_analysis && !read_analysis(header, view.analysis_)) || (version == with_fields && !read_fields(header, view.analysis_)))
     return failure(ec::corrupt_data, "a postings section has an unknown text analysis");
   // Each count is bounded by the size first, so the sum cannot wrap.
-  const std::uint64_t size = header.left();
+  const std::size_t header_size = directory.size() - header.left();
+  const std::uint64_t size = section.size() - header_size;
   const bool fits = terms <= size / 16 && rows <= size / 12 && list_bytes <= size;
   const std::uint64_t used = fits ? terms * 16 + 8 + std::uint64_t{rows} * 12 + list_bytes : size + 1;
-  if (used > size || (version == without_words && used != size))
+  if (used > size || (version == without_words && used != size) || used - list_bytes > header.left())
     return failure(ec::corrupt_data, "a postings section has the wrong size");
 
   view.rows_ = rows;
   view.terms_ = static_cast<std::size_t>(terms);
-  view.term_ids_ = at + (bytes.size() - size);
+  view.term_ids_ = directory.data() + header_size;
   view.offsets_ = view.term_ids_ + terms * 8;
   view.fingerprints_ = view.offsets_ + (terms + 1) * 8;
   view.lengths_ = view.fingerprints_ + std::size_t{rows} * 8;
-  view.lists_ = view.lengths_ + std::size_t{rows} * 4;
+  view.directory_bytes_ = header_size + (used - list_bytes);
+  view.lists_ = section.data() + view.directory_bytes_;
   view.list_bytes_ = list_bytes;
-  if (!view.read_lists(list_bytes)) return failure(ec::corrupt_data, "a posting list is damaged");
-  if (version == without_words || (version >= with_analysis && used == size)) return view;
-  auto words = word_lists::open({view.lists_ + list_bytes, static_cast<std::size_t>(size - used)}, rows);
+  has_words = version != without_words && (version < with_analysis || used != size);
+  return view;
+}
+
+result<postings_view> postings_view::open(std::span<const std::byte> bytes) {
+  const std::string_view section(reinterpret_cast<const char*>(bytes.data()), bytes.size());
+  bool has_words = false;
+  auto view = open_directory(section, section, has_words);
+  if (!view) return view;
+  if (!view->read_lists(view->list_bytes_)) return failure(ec::corrupt_data, "a posting list is damaged");
+  if (!has_words) return view;
+  auto words = word_lists::open(section.substr(view->directory_bytes_ + view->list_bytes_), view->rows_);
   if (!words) return words.error();
-  view.words_ = std::move(*words);
+  view->words_ = std::move(*words);
   return view;
 }
 
@@ -222,7 +232,7 @@ bool postings_view::read_list(std::size_t term) {
 
 std::size_t postings_view::notes_bytes() const {
   return blocks_.capacity() * sizeof(posting_block) + long_lists_.capacity() * sizeof(long_list) +
-         (words_ ? words_->own_bytes() : 0);
+         (words_ ? words_->own_bytes() : 0) + (directory_ ? directory_->size() : 0);
 }
 
 std::span<const posting_block> postings_view::blocks_of(std::size_t term, std::uint32_t documents) const {
@@ -247,7 +257,7 @@ posting_cursor postings_view::find(std::uint64_t term) const {
     }
   }
   if (low == terms_ || term_at(low) != term) return {};
-  posting_cursor cursor(list_at(low));
+  auto cursor = cursor_at(low);
   cursor.blocks_ = blocks_of(low, cursor.documents());
   return cursor;
 }

@@ -18,8 +18,8 @@
 //   words         by their text (word_lists.hpp), up to the end; version 1 has none
 //
 // Beside the bytes a view keeps, in memory, a note of each block of a long list: where it begins and ends, and what
-// bounds the scores in it. `open` makes them while it checks, so they follow from the bytes and need no place in the
-// file.
+// bounds the scores in it. `open` makes them while it checks, so they follow from the bytes. Only a paged file
+// stores them.
 #include <array>
 #include <cstdint>
 #include <cstring>
@@ -34,6 +34,9 @@
 
 namespace waggle {
 
+class byte_reader;
+class byte_writer;
+class list_reader;
 class word_lists;
 
 /// The sections, in the layout above.
@@ -134,6 +137,7 @@ class posting_cursor {
   std::size_t block_ = 0;       // it stands in this one or a later one
   std::uint64_t next_row_ = 0;  // the smallest row that may follow
   std::uint32_t row_ = 0, count_ = 0, documents_ = 0, left_ = 0;
+  std::shared_ptr<const std::string> copy_;  // of a list on disk
   friend class postings_view;
 };
 
@@ -144,6 +148,9 @@ class postings_view {
   /// Checks every section and every list once (linear in the bytes). Errors: corrupt_data.
   /// The bytes must outlive the view.
   static result<postings_view> open(std::span<const std::byte> bytes);
+  /// The same for a section on disk, whose lists are not read. `notes`: what `write_notes` wrote. `reader` outlives the view.
+  static result<postings_view> open_paged(std::string_view unread, const list_reader& reader, byte_reader& notes);
+  void write_notes(byte_writer& out) const;
 
   /// What made the terms; without stop words.
   const text_analysis& analysis() const { return analysis_; }
@@ -166,7 +173,7 @@ class postings_view {
   /// f(term, posting_cursor) for every term.
   template <class F>
   void for_each_list(F&& f) const {
-    for (std::size_t i = 0; i < terms_; ++i) f(term_at(i), posting_cursor(list_at(i)));
+    for (std::size_t i = 0; i < terms_; ++i) f(term_at(i), cursor_at(i));
   }
   /// Null in a file of version 1, until somebody gives them.
   const word_lists* words() const { return words_.get(); }
@@ -187,6 +194,11 @@ class postings_view {
     const auto first = offset_at(i), end = offset_at(i + 1);
     return first <= end && end <= list_bytes_ ? std::string_view(lists_ + first, end - first) : std::string_view();
   }
+  posting_cursor cursor_at(std::size_t i) const { return reader_ ? read_list_at(i) : posting_cursor(list_at(i)); }
+  posting_cursor read_list_at(std::size_t term) const;
+  /// `directory` has the bytes of `section` before its lists, at least.
+  static result<postings_view> open_directory(std::string_view directory, std::string_view section, bool& has_words);
+  void read_notes(byte_reader& in);
   std::span<const posting_block> blocks_of(std::size_t term, std::uint32_t documents) const;
   /// Checks every list and notes its blocks.
   bool read_lists(std::uint64_t list_bytes);
@@ -209,6 +221,9 @@ class postings_view {
   std::vector<long_list> long_lists_;  // by term; the others are one block each, which needs no note
   std::vector<posting_block> blocks_;
   std::shared_ptr<const word_lists> words_;
+  std::size_t directory_bytes_ = 0;
+  const list_reader* reader_ = nullptr;           // null: the lists are read in place
+  std::shared_ptr<const std::string> directory_;  // beside a reader
 };
 
 }  // namespace waggle

@@ -49,6 +49,8 @@ class word_lists {
 
   /// Checks everything once. Errors: corrupt_data. The bytes must outlive the lists.
   static result<ptr> open(std::string_view bytes, std::uint32_t rows);
+  /// Of lists that stay on disk. `reader` outlives them; their cursors are valid only while `f` runs.
+  static result<ptr> open_paged(std::string_view unread, const list_reader& reader);
   /// With the bytes of a builder, which it keeps.
   static ptr made(std::string bytes, std::uint32_t rows);
   /// Of texts without lists. They are made when a search first asks: whoever asks works at it until his work_limit, the
@@ -59,6 +61,7 @@ class word_lists {
   /// f(posting_cursor) for each word that begins so, ascending. May call work_limit::check.
   template <class F>
   void for_each(std::string_view beginning, F&& f) const {
+    if (reader_) return for_each_paged(beginning, [&f](std::string_view, const posting_cursor& list) { f(list); });
     const auto& all = unread_ ? complete() : *this;
     for (auto w = all.first_from(beginning); w < all.words_ && all.word_at(w).starts_with(beginning); ++w)
       f(posting_cursor(all.list_at(w)));
@@ -68,6 +71,7 @@ class word_lists {
   /// f(word, posting_cursor) for every stored word.
   template <class F>
   void for_each_list(F&& f) const {
+    if (reader_) return for_each_paged({}, f);
     for (std::uint64_t w = 0; w < words_; ++w) f(word_at(w), posting_cursor(list_at(w)));
   }
   /// Bytes of memory beside those of a file.
@@ -76,6 +80,7 @@ class word_lists {
  private:
   struct unread;
   const word_lists& complete() const;
+  void for_each_paged(std::string_view beginning, const std::function<void(std::string_view, posting_cursor)>& visit) const;
   bool read(std::string_view bytes, std::uint32_t rows);
   std::uint64_t place_at(std::uint64_t word) const;
   std::string_view entry_at(std::uint64_t word) const;
@@ -89,6 +94,7 @@ class word_lists {
   const char* places_ = nullptr;
   const char* entries_ = nullptr;
   std::uint64_t entry_bytes_ = 0;
+  const list_reader* reader_ = nullptr;  ///< set: the entries are on disk
 };
 
 }  // namespace waggle

@@ -134,6 +134,8 @@ class Tenant:
             config = config | {"shard_number": 2}
         if "quantization" in self.features:
             config = config | {"vectors": config["vectors"] | {"": VECTORS[""] | QUANTIZED}}
+        if "on_disk" in self.features:
+            config = config | {"vectors": config["vectors"] | {"": config["vectors"][""] | {"on_disk": True}}}
         api = Qdrant(self.client())
         api.ok("PUT", "/collections/docs", config)
         if "aliases" in self.features:
@@ -185,6 +187,8 @@ class Tenant:
             check_searches(api, points, name)
         if "quantization" in self.features and settings:
             assert "scalar" in api.ok("GET", f"/collections/{name}")["config"]["quantization_config"]
+        if "on_disk" in self.features and settings:
+            assert api.client.ok("GET", f"/collections/{name}")["on_disk"]
         if "documents" in self.features and settings:
             document = Library(api.client, "library").get("pending")
             assert (document["text"], document["status"] == "failed") == (MARKER, False), document

@@ -21,6 +21,7 @@ from backup_steps import (
 )
 from cluster_nodes import PATIENCE, Cluster
 from cypher_client import RefusedError
+from disk_collections import PAGED, metric
 from document_library import Library
 from embedding_server import embedding
 from feature_deployment import MARKER, POINTS, Tenant
@@ -60,6 +61,14 @@ def encryption(tenant):
             assert "exports" in file.parts or MARKER.encode() not in file.read_bytes(), file
     for name, content in list(deployment.s3.objects.items()):
         assert "/keys/" in name or content.startswith(b"WGLFILE2"), name
+
+
+def on_disk(tenant):
+    tenant.client().seal("docs")
+    yield
+    tenant.client().seal("docs")
+    deployment = tenant.deployment
+    Cluster.wait_until(lambda: any(metric(deployment.operator(node), PAGED) for node in deployment.nodes))
 
 
 def key_rotation(tenant):
@@ -277,6 +286,7 @@ FEATURES = {
     "graph": Feature(),
     "named_vectors": Feature(),
     "quantization": Feature(),
+    "on_disk": Feature(on_disk),
     "aliases": Feature(),
     "key_rotation": Feature(key_rotation, ("encryption",)),
     "split": Feature(split, ("cluster", "split")),

@@ -195,6 +195,7 @@ struct command_line {
                           [this](const weighted_fields& fields, bool) { create.text_fields = fields; });
     create_command->add_option("--quantization", create.quantization, "How to compress the vectors held in memory")
         ->check(CLI::IsMember({"none", "sq8", "pq", "binary"}));
+    create_command->add_flag("--on-disk", create.on_disk, "Keep its vectors and payloads on disk");
     reembed.emplace(*collections);
     lost = collections->add_subcommand("lost", "List the ids of the points whose vectors are damaged on disk");
     snapshots = collections->add_subcommand("snapshots", "List a collection's snapshots");

@@ -27,7 +27,7 @@ void print_collection(std::ostream& out, json_value c) {
     if (!c[name].missing()) rows.emplace_back(name, collection_cell(c[name]));
   std::uint64_t bytes = 0;
   if (c["size_bytes"].get_uint64(bytes)) rows.emplace_back("size", format_bytes(bytes));
-  for (const char* name : {"quantization", "hnsw", "indexing_status", "replication_factor", "created_at", "updated_at"})
+  for (const char* name : {"quantization", "on_disk", "hnsw", "indexing_status", "replication_factor", "created_at", "updated_at"})
     if (!c[name].missing()) rows.emplace_back(name, collection_cell(c[name]));
   print_pairs(out, rows);
 }
@@ -89,6 +89,7 @@ outcome<exit_code> run_collections_create(command_context& context, const create
   if (!options.description.empty()) w.member("description", options.description);
   if (!options.quantization.empty())
     w.key("quantization").begin_object().member("type", options.quantization).end_object();
+  if (options.on_disk) w.member("on_disk", true);
   w.end_object();
   if (context.global.dry_run) {
     context.io.out << "would send POST /collections " << body << '\n';

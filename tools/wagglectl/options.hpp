@@ -33,6 +33,7 @@ struct create_options {
   std::string embedding_provider, language;  ///< "" = the node's default
   std::string quantization;  ///< "" = the node's default
   weighted_fields text_fields;
+  bool on_disk = false;
 };
 
 struct search_options {

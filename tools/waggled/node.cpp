@@ -33,6 +33,7 @@
 #include "net/vectorizer/routes.hpp"
 #include "storage/apply/layout.hpp"
 #include "storage/apply/state_machine.hpp"
+#include "storage/segment/block_cache.hpp"
 #include "storage/shard/recall_sampler.hpp"
 #include "tools/waggled/start_checks.hpp"
 #include "tools/waggled/version.hpp"
@@ -256,6 +257,7 @@ result<void> node::start_actors() {
       runtime_->stop_flag()});
   services_->recall = recall_.get();
   services_->memory = memory_;
+  services_->blocks = std::make_shared<block_cache>(memory_);
   services_->always_bounds_entries = config_.durability.always_stages_writes;
   services_->request_ids = {static_cast<std::uint32_t>(config_.durability.request_ids_seconds), config_.durability.request_ids_bytes};
   if (config_.auth.enabled) known_.identities = std::make_unique<identity_book>(local_policy_of(config_));

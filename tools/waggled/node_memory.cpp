@@ -4,6 +4,7 @@
 #include "base/log.hpp"
 #include "base/system_memory.hpp"
 #include "storage/schema/schema_memory.hpp"
+#include "storage/segment/block_cache.hpp"
 #include "tools/waggled/node.hpp"
 
 namespace waggle {
@@ -36,6 +37,17 @@ result<void> node::start_reclaimer() {
   actions.sampled({"unload"}, [this] { return static_cast<double>(memory_->unloads); });
   actions.sampled({"delay"}, [this] { return static_cast<double>(memory_->delayed_writes); });
   actions.sampled({"refuse"}, [this] { return static_cast<double>(memory_->refusals); });
+  const auto blocks = services_->blocks;
+  metrics_.family(metric_kind::gauge, "waggle_paged_segments", "Open segments of collections that are on disk")
+      .sampled({}, [blocks] { return static_cast<double>(blocks->open_files); });
+  metrics_.family(metric_kind::gauge, "waggle_block_cache_bytes", "Memory used by cached blocks of paged segments")
+      .sampled({}, [blocks] { return static_cast<double>(blocks->bytes()); });
+  auto& lookups = metrics_.family(metric_kind::counter, "waggle_block_cache_lookups_total",
+                                  "Lookups of blocks of paged segments, by result", {"result"});
+  lookups.sampled({"hit"}, [blocks] { return static_cast<double>(blocks->hits); });
+  lookups.sampled({"miss"}, [blocks] { return static_cast<double>(blocks->misses); });
+  metrics_.family(metric_kind::counter, "waggle_block_read_bytes_total", "Bytes read from files into the block cache")
+      .sampled({}, [blocks] { return static_cast<double>(blocks->read_bytes); });
   charge_schemas_to(memory_);
   reclaimer_ = std::make_unique<memory_reclaimer>(*services_, *groups_, directory_);
   return {};

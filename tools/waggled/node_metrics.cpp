@@ -6,6 +6,7 @@
 #include "storage/kv/damage_registry.hpp"
 #include "storage/payload/read_counters.hpp"
 #include "storage/seal/guard.hpp"
+#include "storage/segment/block_cache.hpp"
 #include "tools/waggled/node.hpp"
 #include "tools/waggled/version.hpp"
 
@@ -221,7 +222,7 @@ void node::register_tenant_metrics() {
   list(gauge, "vectorizer_tenant_storage_bytes", "Logical bytes that a tenant stores", {"tenant_id"},
        [this, counts] { return counts->storage(accounts_); });
   list(gauge, "waggle_tenant_memory_bytes", "Memory used by a tenant's points and indexes, including mapped segment files", {"tenant_id"},
-       [counts] { return counts->memory(); });
+       [this, counts] { return counts->memory(services_->blocks->bytes_by_owner()); });
   list(gauge, "waggle_tenant_disk_bytes", "Disk space of a tenant's points and indexes on this node, at the previous scrape", {"tenant_id"},
        [this] { return tenancy_->costs->disk_series(); });
   metrics_.family(gauge, "waggle_tenant_accounts_in_memory", "Recently active tenants whose accounts are loaded")

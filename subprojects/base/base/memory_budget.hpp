@@ -12,7 +12,7 @@ namespace waggle {
 
 enum class memory_use : std::uint8_t {
   unsealed,  ///< rows that are in no segment file yet
-  indexes,   ///< codes, payload indexes, filter caches and decrypted segments
+  indexes,   ///< codes, payload indexes, filter caches, cached blocks and decrypted segments
   builds,
   loads,
   store,  ///< memtables and the block cache

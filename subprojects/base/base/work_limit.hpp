@@ -16,8 +16,8 @@ class work_limit {
  public:
   using time_point = std::chrono::steady_clock::time_point;
 
-  /// Ends work at `until`, or as soon as `*stop` is set. `stop` outlives the limit.
-  work_limit(time_point until, const std::atomic<bool>& stop) : before_(std::exchange(now_, bound{until, &stop})) {}
+  /// Ends work at `until`, or as soon as `*stop` is set. `stop` outlives the limit. Without `may_wait`, also before it waits for the disk.
+  work_limit(time_point until, const std::atomic<bool>& stop, bool may_wait = true) : before_(std::exchange(now_, bound{until, &stop, may_wait})) {}
   ~work_limit() { now_ = before_; }
   work_limit(const work_limit&) = delete;
   work_limit& operator=(const work_limit&) = delete;
@@ -28,11 +28,15 @@ class work_limit {
     if (now_.stop->load(std::memory_order_relaxed) || now >= now_.until) throw work_stopped{};
     end_slice_if_over(now);
   }
+  static void before_waiting() {
+    if (now_.stop && !now_.may_wait) throw work_stopped{};
+  }
 
  private:
   struct bound {
     time_point until;
     const std::atomic<bool>* stop;  ///< null: no limit
+    bool may_wait;
   };
   inline static thread_local constinit bound now_ = {};
   bound before_;

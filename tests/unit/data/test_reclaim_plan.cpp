@@ -2,6 +2,7 @@
 #include <doctest/doctest.h>
 
 #include <string>
+#include <utility>
 
 #include "actors/data/reclaim_plan.hpp"
 
@@ -29,6 +30,7 @@ std::string planned(const std::vector<reclaim_candidate>& loaded, memory_demand 
   std::string text;
   for (const auto& one : plan.seal) text.append("seal ").append(std::to_string(one.id.value)).append(";");
   for (const auto& one : plan.unload) text.append("unload ").append(std::to_string(one.id.value)).append(";");
+  for (const auto& one : plan.move_to_disk) text.append("disk ").append(std::to_string(one.id.value)).append(";");
   return text;
 }
 }  // namespace
@@ -64,4 +66,18 @@ TEST_CASE("reclaim: a collection in use yields only to a load, and only if its t
 TEST_CASE("reclaim: many tiny collections are unloaded, too") {
   const std::vector<reclaim_candidate> loaded(152, loaded_collection(1, mib / 2, 5));
   CHECK(planned(loaded) == "unload 1;unload 1;");
+}
+
+TEST_CASE("reclaim: of the collections in use, the largest moves to disk, unless an idle one can go") {
+  std::vector loaded{loaded_collection(1, 25 * mib, 0), loaded_collection(2, 30 * mib, 0)};
+  for (auto& one : loaded) one.movable = one.bytes;
+  CHECK(planned(loaded).empty());
+  loaded.push_back(loaded_collection(3, 21 * mib, 0));
+  CHECK(planned(loaded) == "disk 2;");
+  loaded[1].moving = std::exchange(loaded[1].movable, 0);
+  CHECK(planned(loaded).empty());
+  loaded[1].moving = 0;
+  CHECK(planned(loaded) == "disk 1;");
+  loaded[2].idle_ms = 5000;
+  CHECK(planned(loaded) == "unload 3;");
 }

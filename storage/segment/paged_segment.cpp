@@ -1,0 +1,44 @@
+// The parts of `segment` that concern paged files (ADR 0122).
+#include <utility>
+
+#include "storage/segment/paged_sections.hpp"
+#include "storage/segment/segment.hpp"
+#include "storage/segment/stored_index.hpp"
+
+namespace waggle {
+
+result<void> segment::take_stored_index(byte_reader& indexes) {
+  if (vectors_.data != nullptr) vectors_.reader = paged_.get();
+  if (!graph_) return {};
+  auto index = read_stored_index(indexes, *graph_, vectors_, layout_.find(section::product_codes));
+  if (!index) return index.error();
+  vectors_as_ = index->vectors_as;
+  codes_ = std::move(index->codes);
+  vectors_.codes = codes_.get();
+  graph_->packed = &packed_.emplace(std::move(*index->links));
+  checked_ = std::make_shared<const checked_graph>(*graph_, vectors_, std::move(index->duplicates),
+                                                   std::move(index->calibration));
+  return {};
+}
+
+row_fields segment::partial_row(std::size_t number, row_parts parts) const {
+  auto fields = unread_row(number);
+  if (!paged_) return fields;
+  fields.vectors_unread = true;
+  if (parts != row_parts::keys) paged_->read_payload(fields);
+  if (parts == row_parts::all) paged_->read_vectors(fields);
+  return fields;
+}
+
+std::span<const float> segment::read_floats(std::span<const float> unread, std::vector<float>& buffer) const {
+  return paged_ ? paged_->read_floats(unread, buffer) : unread;
+}
+
+std::string_view segment::paged_payload(std::size_t number) const {
+  static thread_local std::string buffer;
+  return paged_->read_padded(unread_row(number).payload, buffer);
+}
+
+std::uint64_t segment::paged_bytes() const { return whole_ != nullptr ? 0 : paged_->bytes(); }
+
+}  // namespace waggle

@@ -1,0 +1,126 @@
+#include "storage/segment/segment_file.hpp"
+
+#include <algorithm>
+#include <cstring>
+#include <utility>
+
+#include "storage/segment/paged_sections.hpp"
+#include "storage/segment/segment_trailer.hpp"
+#include "storage/segment/segment_verify.hpp"
+
+namespace waggle {
+namespace {
+
+bool stays_on_disk(section kind) {
+  return kind == section::vectors || kind == section::payload_bytes || kind == section::text ||
+         kind == section::graph_level0;
+}
+
+result<segment_outline> read_outline_at(const file_reader& file, std::uint64_t offset) {
+  if (offset > file.size() || file.size() - offset < segment_header_bytes)
+    return corrupt_segment("header", "file is shorter than its header");
+  const auto header = file.read(offset, segment_header_bytes);
+  if (!header) return header.error();
+  return read_outline(*header, file.size() - offset);
+}
+
+result<segment_file> map_segment_file(const std::string& path) {
+  auto mapping = mapped_file::open(path);
+  if (!mapping) return mapping.error();
+  const auto first = read_layout(mapping->bytes());
+  if (!first) return first.error();
+  auto containers = read_space_layouts(mapping->bytes(), *first);
+  if (!containers) return containers.error();
+  containers->insert(containers->begin(), *first);
+  return segment_file{std::make_shared<const mapped_file>(std::move(*mapping)), std::move(*containers), nullptr, {}};
+}
+
+class paged_opener {
+ public:
+  explicit paged_opener(const file_reader& file) : file_(file) {}
+
+  result<segment_file> open(const segment_outline& first, const std::shared_ptr<block_cache>& cache) {
+    auto mapping = mapped_file::reserve(file_);
+    if (!mapping) return mapping.error();
+    opened_.mapping = std::make_shared<const mapped_file>(std::move(*mapping));
+    if (const auto added = add_container(first); !added) return added.error();
+    while (opened_.containers.size() <= first.header.spaces) {
+      const auto next = read_outline_at(file_, offset_);
+      if (!next) return next.error();
+      if (!is_space_of(next->header, first.header)) return corrupt_segment("space", "belongs to another file");
+      if (const auto added = add_container(*next); !added) return added.error();
+    }
+
+    if (offset_ > file_.size()) return corrupt_segment("trailer", "is missing");
+    auto bytes = file_.read(offset_, file_.size() - offset_);
+    if (!bytes) return bytes.error();
+    auto trailer = decode_trailer(std::move(*bytes), offset_);
+    if (!trailer) return trailer.error();
+    auto blocks = block_reader::of(file_, std::move(trailer->block_checksums), offset_, first.header.key.owner, cache);
+    if (!blocks) return blocks.error();
+    opened_.paged = std::make_shared<const paged_sections>(opened_.mapping, std::move(*blocks), std::move(resident_));
+    opened_.stored_indexes = std::move(trailer->indexes);
+    return std::move(opened_);
+  }
+
+ private:
+  result<void> add_container(const segment_outline& outline) {
+    segment_layout layout{outline.header, opened_.mapping->bytes().substr(offset_, outline.bytes), {}};
+    for (const auto& entry : std::span(outline.table.entries).first(outline.table.count)) {
+      auto bytes = layout.container.substr(entry.offset, entry.size);
+      if (!stays_on_disk(entry.kind)) {
+        const auto read = read_section(entry);
+        if (!read) return read.error();
+        bytes = *read;
+      }
+      layout.sections[static_cast<std::size_t>(entry.kind)] = bytes;
+    }
+    opened_.containers.push_back(layout);
+    offset_ = aligned_offset(offset_ + outline.bytes);
+    return {};
+  }
+
+  result<std::string_view> read_section(const section_entry& entry) {
+    auto& copy = resident_.emplace_back(std::max<std::size_t>(entry.size, 1));
+    for (std::uint64_t at = 0; at < entry.size; at += segment_crc_piece) {
+      const auto chunk =
+          file_.read(offset_ + entry.offset + at, std::min<std::uint64_t>(segment_crc_piece, entry.size - at));
+      if (!chunk) return chunk.error();
+      std::memcpy(copy.data() + at, chunk->data(), chunk->size());
+    }
+    const std::string_view bytes(copy.data(), entry.size);
+    if (checksum_of(bytes) != entry.crc) return corrupt_segment(name_of(entry.kind), "checksum differs");
+    return bytes;
+  }
+
+  const file_reader& file_;
+  segment_file opened_;
+  std::vector<aligned_array<char>> resident_;
+  std::uint64_t offset_ = 0;  ///< of the container that is being read; then of the trailer
+};
+
+}  // namespace
+
+result<segment_file> open_segment_file(const std::string& path, const std::shared_ptr<block_cache>& blocks) {
+  if (!blocks) return map_segment_file(path);
+  const auto file = file_reader::open(path, file_reader::access::random);
+  if (!file) return file.error();
+  const auto first = read_outline_at(*file, 0);
+  if (!first) return first.error();
+  if (!first->header.has_trailer) return map_segment_file(path);
+  if (blocks->is_suspect(path)) {
+    if (const auto sound = verify_segment_file(path, first->header.key, [](std::uint64_t) { return true; }); !sound)
+      return sound.error();
+    blocks->clear_suspicion(path);
+  }
+  return paged_opener(*file).open(*first, blocks);
+}
+
+bool can_be_paged(const std::string& path) {
+  const auto file = file_reader::open(path, file_reader::access::random);
+  if (!file) return false;
+  const auto first = read_outline_at(*file, 0);
+  return first && first->header.has_trailer;
+}
+
+}  // namespace waggle

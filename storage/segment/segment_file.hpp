@@ -1,0 +1,30 @@
+#pragma once
+// A segment file, opened as far as its containers: either mapped and verified as a whole, or paged. Blocking; any
+// thread.
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "storage/segment/file_io.hpp"
+#include "storage/segment/segment_format.hpp"
+
+namespace waggle {
+
+class block_cache;
+class paged_sections;
+
+struct segment_file {
+  std::shared_ptr<const mapped_file> mapping;
+  std::vector<segment_layout> containers;       ///< at least one
+  std::shared_ptr<const paged_sections> paged;  ///< null: every section can be read in place
+  std::string stored_indexes;                   ///< of a paged file
+};
+
+/// With `blocks`, a file that has a trailer is paged: only its resident sections and its trailer are read and verified,
+/// unless the cache suspects it. Errors: not_found, io_error, corrupt_data.
+result<segment_file> open_segment_file(const std::string& path, const std::shared_ptr<block_cache>& blocks);
+
+/// False also if it cannot be read.
+bool can_be_paged(const std::string& path);
+
+}  // namespace waggle

@@ -1,0 +1,34 @@
+#pragma once
+// What opening a segment otherwise computes from all of its vectors. A file of version 3 stores it for each graph, in
+// the order of the containers (docs/internals/formats/segment.md). Blocking; any thread.
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "base/codec.hpp"
+#include "storage/index/checked_graph.hpp"
+#include "storage/index/encoding.hpp"
+#include "storage/index/packed_links.hpp"
+
+namespace waggle {
+
+class segment;
+
+struct stored_index {
+  encoding vectors_as = encoding::none;  ///< as it was asked for; the codes may be finer
+  std::unique_ptr<row_codes> codes;      ///< null: none keep the order
+  std::optional<packed_links> links;
+  duplicate_rows duplicates;
+  checked_graph::calibration calibration;
+};
+
+/// They follow the notes of its postings. `whole` was opened without paging.
+std::string encode_stored_indexes(const segment& whole);
+
+/// Reads the next one, and neither the vectors of `block` nor level 0 of `graph`. `product_section` outlives the codes.
+/// Errors: corrupt_data.
+result<stored_index> read_stored_index(byte_reader& in, const graph_view& graph, const vector_block& block,
+                                       std::optional<std::string_view> product_section);
+
+}  // namespace waggle

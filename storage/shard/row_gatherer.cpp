@@ -1,0 +1,31 @@
+#include "storage/shard/row_gatherer.hpp"
+
+#include "base/work_limit.hpp"
+#include "base/work_refused.hpp"
+#include "storage/segment/paged_sections.hpp"
+
+namespace waggle {
+
+row_fields row_gatherer::read_paged(const segment& file, std::size_t number) {
+  work_limit::check();
+  auto row = file.partial_row(number, row_parts::payload);
+  count(file, row.payload.size());
+  if (parts_ == row_parts::all) add_vectors(file, row);
+  return row;
+}
+
+void row_gatherer::add_vectors(const segment& file, row_fields& row) {
+  file.paged()->read_vectors(row);
+  count(file, row.vector.size_bytes() + row.vectors.named_bytes());
+}
+
+void row_gatherer::count(const segment& file, std::uint64_t bytes) {
+  copied_bytes_ += bytes;
+  auto& budget = file.paged()->budget();
+  // A node whose indexes fill the budget still answers pages of the usual sizes.
+  const bool is_large =
+      copied_bytes_ > memory_budget::small_bytes && budget.used(memory_use::responses) > budget.limit() / 8;
+  if (is_large && budget.used() > budget.limit()) throw work_refused(budget.refuse("so many points from disk"));
+}
+
+}  // namespace waggle

@@ -1,0 +1,31 @@
+#pragma once
+// Reads the rows of one list of results. Those of paged segments are copies, so a long list is refused where the memory
+// budget has no room for it. One thread.
+#include <cstdint>
+
+#include "storage/shard/row_run.hpp"
+
+namespace waggle {
+
+class row_gatherer {
+ public:
+  /// Without `vectors`, those of paged segments stay unread until `read_vectors`.
+  explicit row_gatherer(bool vectors = true) : parts_(vectors ? row_parts::all : row_parts::payload) {}
+
+  // These may wait for the disk, within this thread's `work_limit`, and throw `work_refused`.
+  row_fields read(const row_run& run, std::size_t number) {
+    const auto* file = run.file();
+    return file != nullptr && file->paged() != nullptr ? read_paged(*file, number) : run.row(number);
+  }
+  /// `row` is one of `file` whose vectors are unread.
+  void add_vectors(const segment& file, row_fields& row);
+
+ private:
+  row_fields read_paged(const segment& file, std::size_t number);
+  void count(const segment& file, std::uint64_t bytes);
+
+  row_parts parts_;
+  std::uint64_t copied_bytes_ = 0;
+};
+
+}  // namespace waggle

@@ -1,5 +1,7 @@
 #include "actors/operations/execution.hpp"
 
+#include <algorithm>
+
 #include "actors/operations/lost_vectors.hpp"
 #include "actors/operations/marked_hashes.hpp"
 #include "actors/operations/query_stages.hpp"
@@ -113,7 +115,9 @@ reply<void> batch_execution::execute(std::size_t index, const result_sink& sink)
 std::optional<query_result> batch_execution::take_finished(std::size_t index) {
   const auto points = scanned_.find(index);
   if (points == scanned_.end() || c_.scope.segments().met_damage()) return std::nullopt;
-  if (plans_[index]->show.vector && reader_.record().config.quantization != "none") return std::nullopt;
+  const bool needs_disk = reader_.record().config.quantization != "none" ||
+                          std::ranges::any_of(points->second, [](const auto& one) { return one.row.vectors_unread; });
+  if (plans_[index]->show.vector && needs_disk) return std::nullopt;
   query_result found{std::move(points->second)};
   scanned_.erase(points);
   note_limit(c_.scope, *plans_[index]);

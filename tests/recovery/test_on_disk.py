@@ -140,6 +140,18 @@ def test_every_kind_of_vector_survives_merges_on_disk(make_node, tmp_path, encry
     assert RELOADED not in node.log_tail(10_000)
 
 
+def test_searches_that_share_a_scan_return_their_vectors(make_node, tmp_path):
+    client = make_node(encryption(tmp_path, True)).start().client()
+    client.ok("POST", "/collections", {"name": "docs", "dimension": DIMENSION, "metric": "dot", "on_disk": True})
+    upsert(client, "docs", POINTS[:100])
+    client.seal("docs")
+    queries = [{"vector": query, "limit": 3} for query in (NEAR, OTHER, NEAR)]
+    for answer in client.ok("POST", "/batch_search", {"collection": "docs", "queries": queries})["results"]:
+        assert len(answer["results"]) == 3
+        for hit in answer["results"]:
+            np.testing.assert_array_equal(np.float32(hit["vector"]), POINTS[int(hit["id"])])
+
+
 def test_the_setting_moves_a_collection_to_disk_and_back(node):
     client = node.client()
     api = Qdrant(client)

@@ -26,6 +26,18 @@ collection_config config_on_disk(collection_config config, bool chosen) {
   return config;
 }
 
+bool choice_frees_memory(const collection_record& of, bool encrypted) {
+  // Paging moves ids and links from the mapping to the heap, which outweighs the smaller codes of shorter vectors.
+  constexpr std::uint64_t dimensions_min = 256;
+  const bool is_asked = of.schema()->on_disk();
+  if (encrypted && !is_asked) return true;
+  const auto before = is_asked ? config_on_disk(of.config, false) : of.config, after = config_on_disk(of.config, true);
+  std::uint64_t dimensions = before.quantization != after.quantization ? before.dimension : 0;
+  for (const auto& space : after.vectors.named)
+    if (before.vectors.find(space.name)->quantization != space.quantization) dimensions += space.layout.dimension;
+  return dimensions >= dimensions_min;
+}
+
 /// Of an encrypted collection's files that are decrypted as a whole until a build replaces them.
 std::uint64_t unpaged_file_bytes(const std::filesystem::path& directory) {
   std::uint64_t total = 0;
@@ -42,11 +54,19 @@ std::uint64_t unpaged_file_bytes(const std::filesystem::path& directory) {
 
 disk_mode::disk_mode(const node_services& node) : node_(node), encrypted_(guard_of(node.data_dir).has_value()) {}
 
-bool disk_mode::choose() { return allows_disk_mode(node_.blocks) && !std::exchange(chosen_, true); }
+bool disk_mode::can_shrink(const collection_record& of) const {
+  return !chosen_ && choice_frees_memory(of, encrypted_);
+}
+
+bool disk_mode::choose(const collection_record& of) {
+  if (!allows_disk_mode(node_.blocks) || !can_shrink(of)) return false;
+  chosen_ = true;
+  return true;
+}
 
 bool disk_mode::note_size(const collection_record& of, std::uint64_t points, std::uint64_t bytes) {
   const std::uint64_t shards = of.config.shard_count;
-  return !chosen_ && outgrows_memory(of, points * shards, bytes * shards, encrypted_, *node_.memory) && choose();
+  return !chosen_ && outgrows_memory(of, points * shards, bytes * shards, encrypted_, *node_.memory) && choose(of);
 }
 
 bool disk_mode::is_outdated(const collection_record& of, const shard_core& core) {
@@ -89,7 +109,7 @@ bool allows_disk_mode(const std::shared_ptr<block_cache>& blocks) {
 bool outgrows_memory(const collection_record& of, std::uint64_t points, std::uint64_t bytes, bool encrypted,
                      const memory_budget& budget) {
   const auto in_memory = estimate_code_bytes(of.config, points) + (encrypted ? bytes : 0);
-  if (in_memory <= budget.limit() / 2) return false;
+  if (in_memory <= budget.limit() / 2 || !choice_frees_memory(of, encrypted)) return false;
   return !of.schema()->on_disk() || estimate_code_bytes(config_on_disk(of.config, false), points) > budget.limit() / 2;
 }
 

@@ -17,14 +17,15 @@ class disk_mode {
 
   // True if that has changed the mode.
   /// The node is short of memory.
-  bool choose();
+  bool choose(const collection_record& of);
   /// The size of one shard.
   bool note_size(const collection_record& of, std::uint64_t points, std::uint64_t bytes);
 
   /// The same, or the upgrade has been finalized since the last `apply`.
   bool is_outdated(const collection_record& of, const shard_core& core);
 
-  bool is_chosen() const { return chosen_; }
+  /// Whether `choose` would free memory.
+  bool can_shrink(const collection_record& of) const;
   /// Sets the quantization of every vector, and the block cache.
   void apply(const collection_record& of, shard_config& config) const;
   void apply(const collection_record& of, shard_core& core) const;
@@ -41,7 +42,8 @@ class disk_mode {
 
 /// Until an upgrade is finalized, every shard stays in memory.
 bool allows_disk_mode(const std::shared_ptr<block_cache>& blocks);
-/// Whether the indexes of so many points would take more than half of the budget, in the collection's own mode.
+/// Whether the indexes of so many points would take more than half of the budget in the collection's own mode, and less
+/// in the mode that the node can choose.
 bool outgrows_memory(const collection_record& of, std::uint64_t points, std::uint64_t bytes, bool encrypted,
                      const memory_budget& budget);
 

@@ -312,7 +312,7 @@ class shard_state final : public shard_actor::base, public tenanted {
   void take_index() {
     core_->set_hnsw(record_->config.hnsw);
     mode_.apply(*record_, *core_);
-    cell_->memory.moved_to_disk = mode_.is_chosen();
+    cell_->memory.moved_to_disk = !mode_.can_shrink(*record_);
     core_->set_analysis(record_->schema()->analysis());
     core_->set_indexes(record_->schema()->declared_indexes());
   }
@@ -322,7 +322,7 @@ class shard_state final : public shard_actor::base, public tenanted {
       unloading_ = true;
       return unload();
     }
-    if (what == reclaim_memory::action::move_to_disk) return phase_ == phase::awake && mode_.choose() ? reindex() : void();
+    if (what == reclaim_memory::action::move_to_disk) return phase_ == phase::awake && mode_.choose(*record_) ? reindex() : void();
     const std::size_t rows_min = what == reclaim_memory::action::seal ? limits::graph_rows_min : 1;
     if (phase_ != phase::awake || (cell_->indexing && !schedule_.defers()) || cell_->memory.now().unsealed_rows < rows_min) return;
     ++node_.memory->early_seals;

@@ -29,7 +29,7 @@ def test_a_new_leader_searches_the_files_that_it_has_fetched(make_node, tmp_path
 
 def test_a_distributed_collection_moves_to_disk(make_node):
     cluster = Cluster(make_node, 3, {"cluster.groups": "3"})
-    client = cluster.any().client()
+    client = cluster.any()
     client.ok("POST", "/collections", COLLECTION | {"sharding": {"shard_count": 2}})
     cluster.wait_until(lambda: groups_of(client))
     upsert(client, "docs", POINTS)

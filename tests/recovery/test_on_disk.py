@@ -233,3 +233,22 @@ def test_the_node_moves_a_collection_to_disk_instead_of_refusing_it(make_node, t
         assert metric(client, 'waggle_memory_used_bytes{use="indexes"}') < (budget_mb << 20) / 2
         client = node.restart().client()
     assert "on_disk" not in client.ok("GET", "/collections/docs")
+
+
+@pytest.mark.full
+def test_of_collections_that_grow_side_by_side_one_moves_to_disk(make_node):
+    """Each alone takes less than half of the budget."""
+    node = make_node({"tenancy.memory_budget_mb": 32}).start()
+    client = node.client()
+    vectors, names, step = embeddings(6000, 1536), ("a", "b", "c", "d"), 100
+    for name in names:
+        client.ok("POST", "/collections", {"name": name, "dimension": 1536, "hnsw": GRAPH})
+    for first in range(0, len(vectors), step):
+        for name in names:
+            upsert(client, name, vectors[first : first + step], first)
+            client.post(f"/collections/{name}/search", {"vector": packed(vectors[0])})
+        if "move to disk" in node.log_tail():
+            break
+    assert node.logged("move to disk")
+    until(lambda: client.post("/collections/a/search", {"vector": packed(vectors[0])}).status == 200, "a search")
+    assert recall(client, "a", vectors[: first + step], vectors[:3]) >= 0.9

@@ -31,7 +31,9 @@ void block_cache::stripe::add(entry added) {
 
 block_cache::entry_index::iterator block_cache::stripe::drop(entry_index::iterator at) {
   const auto& dropped = *at->second;
-  if ((owners[dropped.owner] -= cost_of(dropped)) == 0) owners.erase(dropped.owner);
+  auto& held = owners[dropped.owner];
+  held -= cost_of(dropped);
+  if (held == 0) owners.erase(dropped.owner);
   charge.resize(charge.bytes() - cost_of(dropped));
   entries.erase(at->second);
   return index.erase(at);

@@ -42,9 +42,10 @@ class text_merger {
         add_row(row, document->length, document->fingerprint);
     }
     if (index.file != nullptr) {
-      index.file->for_each_list([this](std::uint64_t term, posting_cursor list) { copy_list(terms_, term, list); });
+      index.file->for_each_list(
+          [this](std::uint64_t term, const posting_cursor& list) { copy_list(terms_, term, list); });
       index.file->words()->for_each_list(
-          [this](std::string_view word, posting_cursor list) { copy_list(words_, word, list); });
+          [this](std::string_view word, const posting_cursor& list) { copy_list(words_, word, list); });
     } else if (index.terms != nullptr) {
       index.terms->for_each_list([this](std::uint64_t term, const auto& list) { copy_list(terms_, term, list); });
       index.words->for_each_list([this](std::string_view word, const auto& list) { copy_list(words_, word, list); });

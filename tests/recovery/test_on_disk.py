@@ -2,7 +2,6 @@
 
 import numpy as np
 import pytest
-from waiting import until
 
 from backup_steps import new_master_key
 from disk_collections import PAGED, embeddings, evict, metric, packed, recall, segment_files, upsert
@@ -19,6 +18,7 @@ from vector_oracle import (
     random_points,
     with_texts,
 )
+from waiting import until
 
 ROWS, DIMENSION = 5000, 256
 GRAPH = {"m": 8, "ef_construction": 40}

@@ -217,13 +217,15 @@ TEST_CASE("the golden file of version 3 opens paged, and its stored codes still 
     if (std::getenv("WAGGLE_GOLDEN_WRITE") != nullptr) sample.write(golden);
     const auto file = sample.open(golden, world.cache).value();
     CHECK(sample.has_rows_of(*file));
-    REQUIRE(file->vectors().codes != nullptr);
-    CHECK(file->vectors().codes->reach() == (codes == encoding::binary ? 2 : 1));
+    const auto* stored = file->vectors().codes;
+    CHECK(stored != nullptr);
+    if (stored == nullptr) continue;
+    CHECK(stored->reach() == (codes == encoding::binary ? 2 : 1));
     for (std::uint32_t row = 0; row < 7; ++row) {
       const std::array<std::uint32_t, 2> rows{row, row + 8};
       std::array<float, 2> distances{};
       const prepared_query query(metric::euclidean, sample.run.row(row).vector);
-      file->vectors().codes->distances_from(query)->distances_to(rows.data(), 2, distances.data());
+      stored->distances_from(query)->distances_to(rows.data(), 2, distances.data());
       CHECK(distances[0] < distances[1]);
       CHECK(nearest_rows(*file, sample.run.row(row).vector).at(0) == row);
     }

@@ -6,6 +6,7 @@ import time
 import pytest
 
 import carried_graphs
+from backup_steps import back_up
 from client import Disconnected
 from cluster_nodes import Cluster
 
@@ -50,7 +51,7 @@ def test_a_follower_writes_it(make_cluster, tmp_path, how, shared):
     leader = cluster.leader()
     client = leader.client()
     fill(client)
-    made = client.ok("POST", "/hub/backups", {"name": "daily", "format": how})["backup"]
+    made = client.ok("GET", f"/hub/backups/{back_up(client, format=how)}")["backup"]
     (writer,) = writers(cluster)
     assert writer is not leader and made["vector_count"] == POINTS and made["collections"] == ["docs"]
     if not shared:

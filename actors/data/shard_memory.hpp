@@ -35,7 +35,7 @@ class shard_memory {
 
   /// Steady times, for the reclaimer's thread alone; 0 is never.
   std::int64_t loaded_ms = 0, used_ms = 0, unload_asked_ms = 0;
-  /// The node has chosen to keep the shard on disk, so it cannot shrink further.
+  /// The node has moved the shard to disk, or that would free nothing.
   std::atomic<bool> moved_to_disk{false};
 
  private:

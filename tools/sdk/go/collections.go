@@ -69,6 +69,7 @@ type NewCollection struct {
 	ReplicationFactor int           `json:"replication_factor,omitempty"`
 	TextAnalysis      *TextAnalysis `json:"text_analysis,omitempty"`
 	OptionalVector    bool          `json:"optional_vector,omitempty"`
+	OnDisk            bool          `json:"on_disk,omitempty"`
 }
 
 // Collection has the main fields of a collection.

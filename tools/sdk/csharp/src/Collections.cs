@@ -52,6 +52,7 @@ public sealed record CollectionConfig : VectorConfig
     public int? ReplicationFactor { get; init; }
     public TextAnalysis? TextAnalysis { get; init; }
     public bool? OptionalVector { get; init; }
+    public bool? OnDisk { get; init; }
 }
 
 /// <summary>The main fields of a collection. Status is <c>ready</c>, <c>indexing</c> or <c>degraded</c>.</summary>

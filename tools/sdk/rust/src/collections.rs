@@ -142,6 +142,8 @@ pub struct NewCollection {
     pub text_analysis: Option<TextAnalysis>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub optional_vector: Option<bool>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub on_disk: Option<bool>,
 }
 
 /// The main fields of a collection.

@@ -242,6 +242,7 @@ export interface CollectionConfig extends VectorConfig, WriteOptions {
   embeddingProvider?: string;
   textAnalysis?: TextAnalysis;
   optionalVector?: boolean;
+  onDisk?: boolean;
   replicationFactor?: number;
   sharding?: { shardCount: number };
   writeConsistencyFactor?: number;

@@ -251,6 +251,7 @@ class CollectionConfig(VectorConfig, total=False):
     embedding_provider: str
     text_analysis: TextAnalysis
     optional_vector: bool
+    on_disk: bool
     sharding: Sharding
     replication_factor: int
     write_consistency_factor: int

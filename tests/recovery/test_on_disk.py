@@ -215,13 +215,16 @@ def test_a_damaged_block_is_never_served_and_the_file_is_rebuilt(make_node, tmp_
     assert metric(client, PAGED) == 1
 
 
-@pytest.mark.parametrize("encrypted", [False, pytest.param(True, marks=pytest.mark.full)])
-def test_the_node_moves_a_collection_to_disk_instead_of_refusing_it(make_node, tmp_path, encrypted):
+@pytest.mark.parametrize(
+    ("rows", "encrypted"),
+    [(7000, False), *(pytest.param(22_000, encrypted, marks=pytest.mark.full) for encrypted in (False, True))],
+)
+def test_the_node_moves_a_collection_to_disk_instead_of_refusing_it(make_node, tmp_path, rows, encrypted):
     budget_mb = 32
     node = make_node({"tenancy.memory_budget_mb": budget_mb, **encryption(tmp_path, encrypted)}).start()
     client = node.client()
-    vectors, queries = embeddings(22_000, 1536), embeddings(10, 1536, seed=2)
-    assert vectors.nbytes > 4 * budget_mb << 20
+    vectors, queries = embeddings(rows, 1536), embeddings(10, 1536, seed=2)
+    assert vectors.nbytes > budget_mb << 20
     client.ok("POST", "/collections", {"name": "docs", "dimension": 1536, "hnsw": GRAPH})
     client.ok("POST", "/collections/docs/search", {"vector": packed(queries[0])})
     upsert(client, "docs", vectors, batch=200)

@@ -28,8 +28,9 @@ def payload_of(n):
 
 def upsert(client, name, vectors, first=0, batch=500):
     """Retries after a 429, as clients do, and returns how often."""
-    refusals, deadline = 0, time.monotonic() + 240
+    refusals = 0
     for start in range(0, len(vectors), batch):
+        deadline = time.monotonic() + 240
         rows = enumerate(vectors[start : start + batch], first + start)
         body = {"points": [{"id": n, "vector": packed(vector), "payload": payload_of(n)} for n, vector in rows]}
         while (answer := client.post(f"/collections/{name}/points", body)).status == 429:

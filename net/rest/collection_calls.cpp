@@ -58,10 +58,9 @@ result<ops::wanted_collection> read_wanted_collection(handler_context& c, json_m
       return format_gate::not_finalized("text_analysis.fields");
     wanted.notes.text_analysis = analysis.to_text();
   }
-  decoder fields(members);
-  const auto of_vectors = members["vectors"]["on_disk"];
-  set_on_disk(wanted.notes.params, fields.boolean({"on_disk"}, of_vectors.is_bool() && of_vectors.as_bool()));
-  if (fields.failed()) return fields.fault();
+  // Earlier releases took any value here, so one that is no boolean cannot be refused.
+  const auto on_disk = members["on_disk"].is_bool() ? members["on_disk"] : members["vectors"]["on_disk"];
+  set_on_disk(wanted.notes.params, on_disk.is_bool() && on_disk.as_bool());
   const auto source = read_vector_source(members);
   if (!source) return source.error();
   if (!members["vector_source"].missing() && !fits_provider(*source, wanted.config, c.db.providers()))

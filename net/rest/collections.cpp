@@ -76,7 +76,8 @@ answer update_collection(handler_context& c) {
       fields.refuse("text_analysis", "can't be changed here; use the reindex route");
   if (const auto factor = fields.optional_integer({"write_consistency_factor"}); factor && *factor != config.write_consistency_factor)
     fields.refuse("write_consistency_factor", "can't be changed; send write_concern with each write");
-  const auto on_disk = fields.optional_boolean({"on_disk"});
+  // Earlier releases took any value here, so one that is no boolean cannot be refused.
+  const auto on_disk = body->root()["on_disk"].is_bool() ? fields.optional_boolean({"on_disk"}) : std::nullopt;
   if (fields.failed()) co_return fields.fault();
   if (on_disk && *on_disk != (*reader)->schema()->on_disk()) {
     auto changing = ops::change_notes(c, config.name, [wanted = *on_disk](ops::collection_notes& notes) {

@@ -174,9 +174,14 @@ def test_the_setting_moves_a_collection_to_disk_and_back(node):
     check(True)
     assert segment_files(node) == files
     assert client.ok("POST", "/collections/docs/reencode", {"target_encoding": "fp32"})["state"] == "completed"
-    for method, path in (("PUT", "/collections/docs"), ("POST", "/collections")):
-        refused = client.request(method, path, {"name": "docs", "on_disk": "yes"})
-        assert refused.code == "VALIDATION_ERROR" and "on_disk" in refused.text
+
+
+def test_a_value_that_earlier_releases_ignored_is_still_accepted_and_changes_nothing(node):
+    client = node.client()
+    for name, on_disk in (("memory", "yes"), ("disk", True)):
+        client.ok("POST", "/collections", {"name": name, "dimension": 2, "on_disk": on_disk})
+        client.ok("PUT", f"/collections/{name}", {"on_disk": 0})
+        assert client.ok("GET", f"/collections/{name}").get("on_disk", False) == (name == "disk")
 
 
 def test_writes_by_filter_work_on_disk(node):

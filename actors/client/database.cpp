@@ -2,6 +2,7 @@
 
 #include <span>
 
+#include "actors/client/offload_access.hpp"
 #include "actors/client/refusal.hpp"
 #include "actors/client/tenant_roll.hpp"
 #include "actors/protocol/collection_deletion.hpp"
@@ -160,8 +161,8 @@ database::reply<std::string> database::admit(call_context& scope, std::string na
   co_return real;
 }
 
-database::reply<std::shared_ptr<const collection_reader>> database::open(call_context& scope, std::string name,
-                                                                         bool views) {
+database::reply<std::shared_ptr<const collection_reader>> database::open_for(call_context& scope, std::string name, access wanted) {
+  const bool views = wanted == access::views;
   if (scope.is_limited()) {
     auto admitted = co_await admit(scope, std::move(name));
     if (!admitted) co_return admitted.error();
@@ -178,12 +179,30 @@ database::reply<std::shared_ptr<const collection_reader>> database::open(call_co
     reader = ask_now<opened>(rt_, to->second, message);
   if (!reader) reader = co_await ask_tenant<opened>(scope, std::move(message));
   if (*reader && !is_readable((**reader)->record())) reader = co_await open_restored(scope, name, views);
+  if (*reader && (**reader)->record().offloaded() && wanted != access::catalog) reader = co_await open_offloaded(scope, name, views, **reader);
   if (!*reader) co_return reader->error();
   if (views && !begin_segment_reads(scope, ***reader)) co_return segment_reads::refusal();
   scope.saw_collection(name);
   if (!(**reader)->record().spread) co_return std::move(*reader);
   scope.will_read_elsewhere();
   co_return (**reader)->over(spread_->line_to(scope, (**reader)->record()));
+}
+
+/// A write may read what it has written, which the fetched object would not show.
+database::reply<std::shared_ptr<const collection_reader>> database::open_offloaded(call_context& scope, std::string name, bool views,
+                                                                                   std::shared_ptr<const collection_reader> reader) {
+  while (reader->record().offloaded()) {
+    if (scope.only_reads()) {
+      auto fetched = co_await offloads_->open(scope, reader->record(), views);
+      if (!fetched || *fetched) co_return fetched;
+    } else if (const auto onloaded = co_await offloads_->onload(scope, reader->record()); !onloaded) {
+      co_return onloaded.error();
+    }
+    auto reopened = co_await open_restored(scope, name, views);
+    if (!reopened) co_return reopened;
+    reader = std::move(*reopened);
+  }
+  co_return reader;
 }
 
 database::reply<std::shared_ptr<const collection_reader>> database::open_as_is(call_context& scope, std::string name, bool views) {
@@ -335,9 +354,15 @@ database::reply<write_outcome> database::submit(call_context& scope, std::string
 database::reply<write_outcome> database::send_write(call_context& scope, std::string name, std::shared_ptr<write_command> command) {
   if (is_bulk(*command)) co_await wait_for_builds(scope, name);
   command->deadline_us = scope.deadline_us();
-  scope.before_write();
-  write_collection message{scope.who(), std::move(name), std::move(command)};
-  co_return co_await ask_tenant<write_outcome>(scope, std::move(message));
+  while (true) {
+    scope.before_write();
+    write_collection message{scope.who(), name, command};
+    auto done = co_await ask_tenant<write_outcome>(scope, std::move(message));
+    // The collection's actor has left the command whole.
+    if (!done || done->code != ec::not_ready || !done->collection || !done->collection->offloaded()) co_return done;
+    const auto onloaded = co_await offloads_->onload(scope, *done->collection);
+    if (!onloaded) co_return onloaded.error();
+  }
 }
 
 database::reply<write_outcome> database::submit_past_leases(call_context& scope, std::string name, std::shared_ptr<write_command> command) {
@@ -367,7 +392,7 @@ database::reply<tenant_record> database::account(call_context& scope) {
 database::reply<bool> database::flush(call_context& scope, std::string name) {
   auto admitted = co_await admit(scope, std::move(name));
   if (!admitted) co_return admitted.error();
-  const auto reader = co_await open(scope, *admitted, false);
+  const auto reader = co_await open_catalog(scope, *admitted);
   if (reader && (*reader)->record().spread) co_return co_await spread_->flush(scope, (*reader)->record());
   flush_collection message{scope.who(), std::move(*admitted)};
   auto sealed = co_await ask_tenant<bool>(scope, std::move(message), scope.deadline_ms() / 2);

@@ -20,6 +20,7 @@
 
 namespace waggle {
 
+class offload_access;
 class tenant_graph;
 class tenant_roll;
 struct directory_handle;
@@ -37,6 +38,8 @@ class database {
 
   /// Before the first request, on a node that is one of a cluster.
   void reach_shards_by(spread_access& spread) { spread_ = &spread; }
+  /// Before the first request.
+  void reach_bucket_by(offload_access& offloads) { offloads_ = &offloads; }
 
   runtime& rt() const { return rt_; }
   const embedder& providers() const { return embeddings_; }
@@ -46,8 +49,14 @@ class database {
   std::size_t writes_in_flight() const { return pressure_->in_flight(); }
   std::uint64_t writes_stalled() const { return pressure_->stalled; }
 
-  /// With `views` the shards are awake afterwards.
-  reply<std::shared_ptr<const collection_reader>> open(call_context& scope, std::string name, bool views);
+  /// With `views` the shards are awake afterwards. It brings an offloaded collection back.
+  reply<std::shared_ptr<const collection_reader>> open(call_context& scope, std::string name, bool views) {
+    return open_for(scope, std::move(name), views ? access::views : access::points);
+  }
+  /// For its record, summary and snapshots, which need no bucket.
+  reply<std::shared_ptr<const collection_reader>> open_catalog(call_context& scope, std::string name) {
+    return open_for(scope, std::move(name), access::catalog);
+  }
   reply<std::vector<collection_summary>> list(call_context& scope);
   /// The reader's summary. Like `list`, it resumes builds that a restart has interrupted.
   reply<collection_summary> summarize(call_context& scope, std::shared_ptr<const collection_reader> reader);
@@ -132,6 +141,10 @@ class database {
   }
 
  private:
+  enum class access : std::uint8_t { catalog, points, views };
+  reply<std::shared_ptr<const collection_reader>> open_for(call_context& scope, std::string name, access wanted);
+  reply<std::shared_ptr<const collection_reader>> open_offloaded(call_context& scope, std::string name, bool views,
+                                                                 std::shared_ptr<const collection_reader> reader);
   /// In a fiber, which may wait for them.
   template <class F>
   auto with_other_nodes(call_context& scope, F fn) -> boost::asio::awaitable<std::invoke_result_t<F&>> {
@@ -178,6 +191,7 @@ class database {
   embedding_cache kept_embeddings_;
   std::shared_ptr<write_pressure> pressure_;
   spread_access* spread_ = nullptr;
+  offload_access* offloads_ = nullptr;
 };
 
 }  // namespace waggle

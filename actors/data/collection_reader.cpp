@@ -185,7 +185,7 @@ result<collection_summary> collection_reader::summary() const {
     }
     if (i < cells_.size() && cells_[i]) {
       look_at(*cells_[i], shard);
-    } else if (node_ && !record_->spread) {
+    } else if (node_ && !record_->spread && !record_->offloaded()) {
       const auto waiting = rows_awaiting_build(*node_, *record_, shard_id(i), *counters);
       if (!waiting) return waiting.error();
       if (*waiting > 0) {

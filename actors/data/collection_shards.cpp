@@ -26,6 +26,8 @@ std::uint64_t survivable_heap_bytes() {
   return bytes;
 }
 
+bool has_local_shards(const collection_record& of) { return !of.spread && !of.offloaded(); }
+
 failure exceeds_machine(memory_budget& budget, const std::string& collection, std::uint64_t bytes) {
   auto why = budget.refuse("");
   why.message = "Loading collection '" + collection + "' needs about " + std::to_string(bytes >> 20) +
@@ -42,9 +44,9 @@ collection_shards::collection_shards(collection_actor::pointer self, node_servic
       node_(node),
       group_(std::move(group)),
       record_(std::move(record)),
-      actors_(record_->spread ? 0 : record_->config.shard_count),
+      actors_(has_local_shards(*record_) ? record_->config.shard_count : 0),
       cells_(actors_.size()),
-      state_(record_->spread ? residency::loaded : residency::unloaded),
+      state_(has_local_shards(*record_) ? residency::unloaded : residency::loaded),
       reserved_(*node.memory, memory_use::loads) {}
 
 std::shared_ptr<const collection_reader> collection_shards::make_reader() const {
@@ -81,8 +83,10 @@ std::vector<shard_actor> collection_shards::spawn_all() {
 
 void collection_shards::wake_all(continuation then) {
   ++asking_;
-  auto woken = [this, then = std::move(then)](const std::vector<result<std::shared_ptr<const view_cell>>>& replies) {
+  auto woken = [this, then = std::move(then), tier_changes = record_->tier_changes](
+                   const std::vector<result<std::shared_ptr<const view_cell>>>& replies) {
     --asking_;
+    if (tier_changes != record_->tier_changes && !cells_.empty()) return wake_all(then);  // those shards have ended
     std::vector<failure> failures;
     // A collection that has been distributed meanwhile has no cells.
     for (std::size_t i = 0; i < cells_.size(); ++i) {
@@ -274,7 +278,7 @@ void collection_shards::ask_at_rest(verdict then) {
 void collection_shards::changed(std::shared_ptr<const collection_record> record,
                                 const std::shared_ptr<const catalog_change>& change) {
   record_ = std::move(record);
-  const bool gone = change->dropped || record_->spread;
+  const bool gone = change->dropped || !has_local_shards(*record_);
   for (const auto& shard : actors_) {
     if (shard && gone) self_->anon_send(*shard, drop_shard{});
     if (shard && !gone) self_->anon_send(*shard, catalog_changed{change});
@@ -286,6 +290,10 @@ void collection_shards::changed(std::shared_ptr<const collection_record> record,
     actors_.clear();
     cells_.clear();
     settle(residency::loaded, nullptr);
+  } else if (actors_.empty()) {
+    actors_.resize(record_->config.shard_count);
+    cells_.resize(actors_.size());
+    state_ = residency::unloaded;
   }
 }
 
@@ -301,7 +309,7 @@ void collection_shards::on_exit() {
 
 /// One sample a minute, the last hour's.
 void collection_shards::note_count() {
-  if (record_->spread) return;
+  if (!has_local_shards(*record_)) return;
   const auto now = node_.time.unix_ms();
   std::uint64_t count = 0;
   for (const auto& cell : cells_) {

@@ -19,6 +19,11 @@ namespace waggle {
 namespace {
 constexpr int inner_deadline_ms = limits::ask_deadline_ms_max;
 
+/// It needs neither the collection's points nor its indexes.
+bool needs_only_catalog(const operation& op) {
+  return holds_one_of<delete_collection_op, delete_unchanged_op, rename_collection_op, change_aliases_op, adopt_collection_uuid_op, precondition_op>(op);
+}
+
 class collection_state final : public collection_actor::base, public tenanted {
  public:
   collection_state(caf::actor_config& cfg, node_services& node, replication_group_actor group,
@@ -82,7 +87,7 @@ class collection_state final : public collection_actor::base, public tenanted {
     }
     shards_.load(m.who, time_left_us(m.deadline_us), [this, promise](const failure* why) mutable {
       // A restore that has begun meanwhile fails the load. The reader shows it, and its caller waits for the end.
-      if (why && !restoring_)
+      if (why && !restoring_ && !record_->offloaded())
         promise.deliver(reader_reply(*why));
       else
         promise.deliver(reader_reply(shards_.make_reader()));
@@ -92,7 +97,7 @@ class collection_state final : public collection_actor::base, public tenanted {
 
   void write_within_budget(const std::shared_ptr<write_command>& command, write_promise promise) {
     const auto bytes = added_row_bytes(command->ops, record_->config.dimension);
-    if (record_->spread || throttle_.admits(bytes, shards_.memory_held())) return write(command, std::move(promise));
+    if (record_->spread || record_->offloaded() || throttle_.admits(bytes, shards_.memory_held())) return write(command, std::move(promise));
     throttle_.delay(bytes, node_.time.steady_us(), time_left_us(command->deadline_us), [this, command, promise](const failure* why) mutable {
       if (!why) return write(command, promise);
       auto refusal = *why;
@@ -137,8 +142,9 @@ class collection_state final : public collection_actor::base, public tenanted {
       return is_about_points(op) || holds_one_of<replace_collection_op>(op) || (task && task->what < snapshot_task_op::action::step);
     };
     const bool queues = (proposer_.is_staging() || (locked_ && record_->has_staged_write())) && std::ranges::any_of(command->ops, needs_lock);
-    if (queues || ((is_held_ || locked || record_->spread) && std::ranges::any_of(command->ops, is_about_points))) {
-      if (!record_->spread) {
+    const bool onloads = record_->offloaded() && !command->replay_only && !std::ranges::all_of(command->ops, needs_only_catalog);
+    if (queues || onloads || ((is_held_ || locked || record_->spread) && std::ranges::any_of(command->ops, is_about_points))) {
+      if (!record_->spread && !onloads) {
         held_.emplace_back(command, promise);
         return watch_lock();
       }
@@ -264,7 +270,7 @@ class collection_state final : public collection_actor::base, public tenanted {
     if (std::exchange(locked_, !change.dropped && record_->locked()) && !is_held_) hold(0);
     if (writing_ > 0) watch_lock();
     shards_.changed(record_, news);
-    if (!change.dropped && !record_->spread) return;
+    if (!change.dropped && !record_->spread && !record_->offloaded()) return;
     forget_files(node_, *record_);
     hold(0);
     throttle_.release_all();

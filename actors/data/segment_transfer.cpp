@@ -78,7 +78,7 @@ result<collection_record> shard_replica::record(const kv_snapshot* at) const {
   if (!found) return found.error();
   if (!*found) return failure(ec::collection_not_found);
   auto decoded = decode_collection(bytes);
-  if (decoded && decoded->spread) return failure(ec::collection_not_found);
+  if (decoded && (decoded->spread || decoded->offloaded())) return failure(ec::collection_not_found);
   return decoded;
 }
 

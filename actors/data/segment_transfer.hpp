@@ -19,7 +19,7 @@ struct shard_replica {
   shard_key key;
   std::string directory;
 
-  /// COLLECTION_NOT_FOUND if the collection is gone or distributed.
+  /// COLLECTION_NOT_FOUND if the collection is gone, distributed or offloaded.
   result<collection_record> record(const kv_snapshot* at = nullptr) const;
 };
 

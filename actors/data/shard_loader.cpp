@@ -11,6 +11,7 @@
 #include "base/log.hpp"
 #include "storage/apply/records.hpp"
 #include "storage/apply/snapshot_task.hpp"
+#include "storage/apply/tier_record.hpp"
 #include "storage/index/spare_cores.hpp"
 #include "storage/segment/block_cache.hpp"
 #include "storage/segment/file_io.hpp"
@@ -180,6 +181,8 @@ class shard_load {
   result<void> begin() {
     snapshot_ = kv_.snapshot(config_.key.owner);
     if (auto whole = check_not_restoring(kv_, snapshot_.get(), keys_, config_.key.collection); !whole) return whole;
+    const auto tier = read_tier(write_overlay(kv_, snapshot_.get()), config_.key.owner, config_.key.collection);
+    if (!tier || tier->object) return tier ? failure(ec::not_ready, std::string(collection_offloaded)) : tier.error();
     auto stored = read_stored_shard(kv_, keys_, config_.key, snapshot_.get());
     if (!stored) return stored.error();
     stored_ = std::move(*stored);

@@ -23,7 +23,7 @@ reply<file_figures> files_of(context& c, const collection_reader& reader) {
 }
 
 reply<std::vector<snapshot_record>> snapshots_of(context& c, const std::string& name) {
-  auto reader = co_await c.db.open(c.scope, name, false);
+  auto reader = co_await c.db.open_catalog(c.scope, name);
   if (!reader) co_return reader.error();
   co_return co_await list_snapshots(c, **reader);
 }
@@ -112,7 +112,7 @@ reply<void> change_aliases(context& c, change_aliases_op& op, const std::vector<
                            bool only_deletes) {
   if (auto may = all_know_newest_operations(c); !may) co_return may.error();
   for (const auto& name : known_by) {
-    const auto found = co_await c.db.open(c.scope, name, false);
+    const auto found = co_await c.db.open_catalog(c.scope, name);
     if (!found && found.error().code == ec::collection_not_found) continue;
     if (!found) co_return found.error();
     auto command = command_of(c, std::move(op));
@@ -144,7 +144,7 @@ reply<empty_list> empty_collections(context& c, bool remove) {
   empty_list empty{{}, list->size()};
   for (const auto& one : *list) {
     if (one.counters.points != 0 || !one.record.aliases.empty()) continue;
-    const auto reader = co_await c.db.open(c.scope, one.record.config.name, false);
+    const auto reader = co_await c.db.open_catalog(c.scope, one.record.config.name);
     if (!reader) continue;  // deleted since the listing
     const auto snapshots = co_await list_snapshots(c, **reader);
     if (!snapshots) co_return snapshots.error();
@@ -173,7 +173,7 @@ reply<std::vector<snapshot_record>> list_snapshots(context& c, const collection_
   auto listed = co_await c.db.read_disk(c.scope, read);
   if (listed || listed.error().code != ec::not_ready || reader.record().spread) co_return listed;
   // It has just been distributed.
-  const auto reopened = co_await c.db.open(c.scope, reader.record().config.name, false);
+  const auto reopened = co_await c.db.open_catalog(c.scope, reader.record().config.name);
   if (!reopened || (*reopened)->record().id != reader.record().id) co_return listed;
   source = reopened->get();
   co_return co_await c.db.read_disk(c.scope, read);

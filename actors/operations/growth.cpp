@@ -56,7 +56,7 @@ result<std::uint64_t> count_absent(const collection_reader& reader, const std::v
 }
 
 reply<write_outcome> create_if_allowed(context& c, collection_config config, std::string step, std::string notes) {
-  const auto there = co_await c.db.open(c.scope, config.name, false);
+  const auto there = co_await c.db.open_catalog(c.scope, config.name);
   // One that is there is a conflict, or this request's own earlier try.
   if (!there && there.error().code == ec::collection_not_found) {
     const auto may = co_await may_grow(c, quota_type::collection_count, 1);

@@ -24,6 +24,8 @@ class object_store {
   virtual reply<void> put_small(std::string key, std::string content) = 0;
   /// One part, which is empty past the end. None: there is no such object.
   virtual reply<std::optional<std::string>> get(std::string key, std::uint64_t offset) = 0;
+  /// These bytes, or fewer at its end. None: there is no such object.
+  virtual reply<std::optional<std::string>> get_range(std::string key, std::uint64_t offset, std::size_t length) = 0;
   /// Also removes what an interrupted `put` left. Succeeds if there is nothing.
   virtual reply<void> remove(std::string key) = 0;
   /// "" or "waggle/". The caller starts every key with it.

@@ -8,6 +8,7 @@
 #include <system_error>
 #include <utility>
 
+#include "actors/runtime/background_thread.hpp"
 #include "actors/runtime/slice_timer.hpp"
 #include "actors/runtime/spare_memory.hpp"
 
@@ -49,6 +50,7 @@ void thread_pool::add_thread() {
   threads_.emplace_back([this, label = name_ + "-" + std::to_string(threads_.size())] {
     pthread_setname_np(pthread_self(), label.c_str());
     rank_this_thread(rank_);
+    is_background_thread = rank_ == thread_rank::background;
     const slice_timer::watched_thread watched;
     serve();
   });

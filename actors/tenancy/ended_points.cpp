@@ -130,6 +130,7 @@ result<std::optional<log_entry>> ended_points::find_ended(const tenant_context& 
   auto next_end_ms = std::numeric_limits<std::int64_t>::max();
   for (const auto& collection : *collections) {
     if (collection.spread) continue;  // its annexes see to it
+    if (collection.offloaded()) continue;  // it is onloaded when its first point expires
     log_entry entry;
     entry.owner = who.tenant();
     entry.collection = collection.id;

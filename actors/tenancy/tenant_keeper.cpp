@@ -254,6 +254,8 @@ tenant_keeper::reply<tenant_standing> tenant_keeper::carry_out(durable_job& job,
   while (!removed && removed.error().code == ec::not_ready && !job.stopped()) removed = co_await remove_from_disk(who, erased->index);
   if (removed && with_.node.peers) removed = co_await note_cleaned(tenant, standing->deletions + 1);
   if (!removed) co_return removed.error();
+  // Their keys are gone, so a bucket that is down holds up nothing: the objects are deleted later.
+  if (delete_objects_) static_cast<void>(co_await delete_objects_(tenant));
   // Until it is `deleted` the door keeps everybody out.
   admit_tenant admit{tenant};
   if (const auto admitted = co_await tell_directory(std::move(admit)); !admitted) co_return admitted.error();

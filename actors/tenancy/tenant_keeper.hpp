@@ -92,6 +92,8 @@ class tenant_keeper {
   void publish_key_links_by(std::function<reply<void>()> how) { publish_key_links_ = std::move(how); }
   /// Drops the shards that a tenant has in other groups; their annexes are erased after that, like tenants. Before `start`.
   void drop_shards_by(std::function<reply<void>(tenant_context)> how) { drop_shards_ = std::move(how); }
+  /// Deletes an erased tenant's objects from the offload bucket. Before `start`.
+  void delete_objects_by(std::function<reply<void>(tenant_id)> how) { delete_objects_ = std::move(how); }
   /// Reads the standings. Blocking: before anybody is let in.
   result<void> open();
   /// Goes on with what was interrupted, and begins what is due.
@@ -132,6 +134,7 @@ class tenant_keeper {
   std::function<void(const tenant_id&)> forget_ = [](const tenant_id&) {};
   std::function<reply<void>(tenant_id)> end_access_;  ///< none where it gives none
   std::function<reply<void>(tenant_context)> drop_shards_;  ///< none on a node that is alone
+  std::function<reply<void>(tenant_id)> delete_objects_;
   backup_end end_backups_;  ///< none where there are no backups
   const job_body erasure_ = [this](durable_job& job) { return run_erasure(job); };
   const task_group tasks_{with_.node.rt, "tenant_cleanup"};

@@ -285,7 +285,7 @@ class tenant_state final : public tenant_actor::base,
       ids_.erase(it);
     }
     if (kept.actor) anon_send(*kept.actor, catalog_changed{std::make_shared<const catalog_change>(change)});
-    if (!kept.actor && (change.dropped || record.spread)) forget_files(node_, record);
+    if (!kept.actor && (change.dropped || record.spread || record.offloaded())) forget_files(node_, record);
     if (change.dropped) {
       if (!loaded_) dropped_early_.insert(record.id.value);
       return true;
@@ -372,7 +372,7 @@ class tenant_state final : public tenant_actor::base,
     const auto it = serves ? find(m.name) : by_name_.end();
     if (it == by_name_.end()) return std::nullopt;
     const auto& e = it->second;
-    if (((!m.views && !e.actor) || e.record->spread) && loaded_) return reader_without_views(e);
+    if (((!m.views && !e.actor) || e.record->spread || e.record->offloaded()) && loaded_) return reader_without_views(e);
     if (!e.reader || e.reader->is_late()) return std::nullopt;
     return e.reader;
   }
@@ -411,7 +411,7 @@ class tenant_state final : public tenant_actor::base,
     // The record may have changed while the collection answered.
     const auto &read = reader->record(), &now = *it->second.record;
     const bool same = read.updated_ms == now.updated_ms && read.id == now.id && read.uuid == now.uuid &&
-                      read.notes == now.notes && read.aliases == now.aliases && read.task == now.task && !now.spread;
+                      read.notes == now.notes && read.aliases == now.aliases && read.task == now.task && read.tier_changes == now.tier_changes && !now.spread;
     if (same) it->second.reader = reader;
   }
 

@@ -13,6 +13,7 @@
 #include "actors/tenancy/tenant_keeper.hpp"
 #include "base/limits.hpp"
 #include "net/admin/handlers.hpp"
+#include "storage/apply/offloaded_share.hpp"
 #include "net/admin/usage_shapes.hpp"
 #include "net/identity/authenticator.hpp"
 #include "net/rest/node_lines.hpp"
@@ -130,6 +131,7 @@ answer cluster_tenants(tenant_admin_context& c) {
     w.begin_object().member("tenant_id", to_string(line.tenant)).key("name").null().key("created_at").null();
     w.member("storage_used_bytes", line.account.now.bytes);
     write_quota_limit(w, "storage_quota_bytes", bytes_limit_of(c, line));
+    w.member("offloaded_bytes", offloaded_share(line.account).bytes);
     w.member("collections", line.account.now.collections).member("vectors", line.account.now.points);
     w.member("active", state == "active").member("state", state);
     w.member("leader", place_of(c.node, line.tenant).leader).end_object();

@@ -163,6 +163,7 @@ declare namespace Api {
   interface Tenant {
     tenant_id: string;
     storage_used_bytes: number;
+    offloaded_bytes: number;
     storage_quota_bytes: number | null;
     collections: number;
     vectors: number;

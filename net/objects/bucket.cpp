@@ -20,12 +20,6 @@ constexpr int control_timeout_ms = 30'000;  ///< of a request that transfers no 
 constexpr std::size_t plain_answer_bytes_max = 1u << 20;
 constexpr std::size_t parts_max = 10'000;  ///< the protocol's
 
-failure no_answer(std::string why) {
-  failure out(ec::not_ready, "The S3 bucket for backups is unreachable or returned an error; see the node's log and check backup.s3");
-  out.log_text = std::move(why);
-  return out;
-}
-
 /// What is between <name> and </name>, from `at` on, which goes behind it. These answers have no attributes in the elements that are read here.
 std::optional<std::string> text_in(std::string_view xml, std::string_view name, std::size_t& at) {
   const auto open = "<" + std::string(name) + ">", close = "</" + std::string(name) + ">";
@@ -68,8 +62,18 @@ bucket::bucket(runtime& rt, const bucket_settings& config, const clock& time, me
     : config_(config),
       rt_(rt),
       time_(time),
-      requests_(metrics.family(metric_kind::counter, "waggle_bucket_requests_total", "Requests to the S3 bucket for backups, by outcome", {"method", "outcome"})),
-      sent_(metrics.counter("waggle_bucket_sent_bytes_total", "Bytes uploaded to the S3 bucket for backups")) {}
+      requests_(is_for_backups()
+                    ? metrics.family(metric_kind::counter, "waggle_bucket_requests_total", "Requests to the S3 bucket for backups, by outcome", {"method", "outcome"})
+                    : metrics.family(metric_kind::counter, "waggle_offload_bucket_requests_total", "Requests to the S3 bucket for offloaded tenants, by outcome", {"method", "outcome"})),
+      sent_(is_for_backups() ? metrics.counter("waggle_bucket_sent_bytes_total", "Bytes uploaded to the S3 bucket for backups")
+                             : metrics.counter("waggle_offload_bucket_sent_bytes_total", "Bytes uploaded to the S3 bucket for offloaded tenants")) {}
+
+failure bucket::no_answer(std::string why) const {
+  const std::string purpose = is_for_backups() ? "backups" : "offloaded tenants";
+  failure out(ec::not_ready, "The S3 bucket for " + purpose + " is unreachable or returned an error; see the node's log and check " + config_.section);
+  out.log_text = std::move(why);
+  return out;
+}
 
 bucket::part bucket::make_part(std::string bytes) {
   auto sha256 = sha256_hex(bytes), md5 = content_md5(bytes);
@@ -78,7 +82,7 @@ bucket::part bucket::make_part(std::string bytes) {
 
 result<http_client_request> bucket::compose(const question& what, const s3_credentials& credentials) const {
   const auto endpoint = parse_http_url(config_.endpoint);
-  if (!endpoint) return no_answer("backup.s3.endpoint: " + endpoint.error().message);
+  if (!endpoint) return no_answer(config_.section + ".endpoint: " + endpoint.error().message);
   http_client_request out;
   out.url = *endpoint;
   const bool path_style = config_.path_style || is_ip_literal(out.url.host);
@@ -105,7 +109,7 @@ result<http_client_request> bucket::compose(const question& what, const s3_crede
   const auto query = objects::query_of(what.query);
   out.url.target = query.empty() ? path : path + "?" + query;
   out.body = what.content.bytes;
-  out.timeout_ms = out.body.empty() && what.answer_bytes_max == 0 ? control_timeout_ms : timeout_ms;
+  out.timeout_ms = what.urgent || (out.body.empty() && what.answer_bytes_max == 0) ? control_timeout_ms : timeout_ms;
   out.answer_bytes_max = plain_answer_bytes_max + what.answer_bytes_max;
   return out;
 }
@@ -119,7 +123,7 @@ bucket::reply<http_client_reply> bucket::ask(question what) {
     auto read = [this] { return read_s3_credentials(config_.credentials_file, config_.profile); };
     if (!config_.credentials_file.empty()) credentials = co_await run_blocking(rt_, std::move(read));
     if (!credentials) {  // The file may be in the middle of being rewritten.
-      why = "backup.s3.credentials_file: " + credentials.error().message;
+      why = config_.section + ".credentials_file: " + credentials.error().message;
       continue;
     }
     auto request = compose(what, *credentials);  // signed for this moment
@@ -211,8 +215,12 @@ bucket::reply<void> bucket::put_parts(const std::string& key, const std::string&
 }
 
 bucket::reply<std::optional<std::string>> bucket::get(std::string key, std::uint64_t offset) {
-  const std::size_t length = config_.part_bytes;
+  return get_range(std::move(key), offset, config_.part_bytes);
+}
+
+bucket::reply<std::optional<std::string>> bucket::get_range(std::string key, std::uint64_t offset, std::size_t length) {
   question what{"GET", std::move(key)};
+  what.urgent = !is_for_backups();
   what.headers = {{"Range", "bytes=" + std::to_string(offset) + "-" + std::to_string(offset + length - 1)}};
   what.answer_bytes_max = length;
   auto found = co_await ask(std::move(what));
@@ -252,7 +260,7 @@ bucket::reply<void> bucket::remove(std::string key) {
   const auto done = co_await ask(std::move(what));
   if (!done) co_return done.error();
   if (find_header(done->headers, "x-amz-delete-marker") == "true")
-    log_event(log_level::warn, "backups", "the bucket is versioned and keeps a deleted backup",
+    log_event(log_level::warn, is_for_backups() ? "backups" : "offload", is_for_backups() ? "the bucket is versioned and keeps a deleted backup" : "the bucket is versioned and keeps a deleted object",
               {{"object", key}, {"remedy", "expire noncurrent versions with a lifecycle rule"}});
   co_return result<void>();
 }

@@ -21,6 +21,7 @@ class bucket final : public object_store {
   reply<void> put(std::string key, std::uint64_t bytes, source from, const std::atomic<bool>& stop) override;
   reply<void> put_small(std::string key, std::string content) override;
   reply<std::optional<std::string>> get(std::string key, std::uint64_t offset) override;
+  reply<std::optional<std::string>> get_range(std::string key, std::uint64_t offset, std::size_t length) override;
   reply<void> remove(std::string key) override;
   std::string prefix() const override { return config_.prefix.empty() ? "" : config_.prefix + "/"; }
 
@@ -40,7 +41,10 @@ class bucket final : public object_store {
     part content = {};
     std::size_t answer_bytes_max = 0;  ///< beside what any answer may have
     bool cleanup = false;              ///< backups work without it, so statuses 403 and 501 are no errors
+    bool urgent = false;               ///< a request waits for it
   };
+  bool is_for_backups() const { return config_.section == "backup.s3"; }
+  failure no_answer(std::string why) const;
   /// Of status 2xx, 404 or 416.
   reply<http_client_reply> ask(question what);
   result<http_client_request> compose(const question& what, const s3_credentials& credentials) const;

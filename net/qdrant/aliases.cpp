@@ -89,7 +89,7 @@ answer list_aliases(handler_context& c) {
 }
 
 answer collection_aliases(handler_context& c) {
-  const auto reader = co_await c.db.open(c.scope, c.scope.path_value(0), false);
+  const auto reader = co_await c.db.open_catalog(c.scope, c.scope.path_value(0));
   if (!reader) co_return reader.error();
   std::string out;
   json_writer w(out);

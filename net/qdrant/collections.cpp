@@ -44,7 +44,7 @@ answer show_collection(handler_context& c) {
 }
 
 answer collection_exists(handler_context& c) {
-  const auto reader = co_await c.db.open(c.scope, c.scope.path_value(0), false);
+  const auto reader = co_await c.db.open_catalog(c.scope, c.scope.path_value(0));
   if (!reader && reader.error().code != ec::collection_not_found) co_return reader.error();
   co_return enveloped(c.http(), reader ? R"({"exists":true})" : R"({"exists":false})");
 }

@@ -57,7 +57,7 @@ std::string write_shards(const rest::node_state& node, const collection_summary&
 }  // namespace
 
 answer collection_shards(service_context& c) {
-  const auto reader = co_await c.db.open(c.scope, c.scope.path_value(0), false);
+  const auto reader = co_await c.db.open_catalog(c.scope, c.scope.path_value(0));
   if (!reader) co_return reader.error();
   auto reading = c.db.summarize(c.scope, *reader);
   const auto summary = co_await std::move(reading);

@@ -15,7 +15,7 @@ rest::operation_call snapshot_call(rest::handler_context& c, std::string_view me
 }
 
 reply<std::vector<snapshot_record>> snapshots_of(rest::handler_context& c) {
-  const auto reader = co_await c.db.open(c.scope, c.scope.path_value(0), false);
+  const auto reader = co_await c.db.open_catalog(c.scope, c.scope.path_value(0));
   if (!reader) co_return reader.error();
   co_return co_await ops::list_snapshots(c, **reader);
 }

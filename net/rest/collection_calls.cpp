@@ -85,7 +85,7 @@ ops::reply<collection_summary> create_collection_from(handler_context& c, json_m
 }
 
 ops::reply<collection_description> describe_collection(handler_context& c, const std::string& name) {
-  const auto reader = co_await c.db.open(c.scope, name, false);
+  const auto reader = co_await c.db.open_catalog(c.scope, name);
   if (!reader) co_return reader.error();
   auto summary = co_await c.db.summarize(c.scope, *reader);
   if (!summary) co_return summary.error();

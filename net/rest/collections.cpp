@@ -228,7 +228,7 @@ answer create_snapshot(handler_context& c) {
 }
 
 answer list_snapshots(handler_context& c) {
-  auto reader = co_await c.db.open(c.scope, c.scope.path_value(0), false);
+  auto reader = co_await c.db.open_catalog(c.scope, c.scope.path_value(0));
   if (!reader) co_return reader.error();
   std::vector<std::string> incomplete;
   auto list = co_await ops::list_snapshots(c, **reader, &incomplete);

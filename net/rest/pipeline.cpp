@@ -405,7 +405,7 @@ boost::asio::awaitable<result<void>> pipeline::count_another(handler_context& ou
 boost::asio::awaitable<write_concern> pipeline::with_factor(request_scope& scope, write_concern wanted) {
   const auto written = scope.seen().collection;
   if (written.empty()) co_return wanted;
-  const auto reader = co_await db_.open(scope, written, false);
+  const auto reader = co_await db_.open_catalog(scope, written);
   if (!reader) co_return wanted;  // it is gone
   const std::size_t factor = (*reader)->record().config.write_consistency_factor;
   const auto& home = *node_.members->groups().home_of(scope.who().tenant()).status;

@@ -87,6 +87,7 @@ constexpr named_schema named[] = {
     {"Limit", "{limit: integer | null, used: integer, remaining: integer | null}"},
     {"Quota", "{tenant_id: string, storage: Limit, vectors: Limit, collections: Limit, graph: {nodes: Limit, relationships: Limit, storage: Limit},"
               " rate_limits: object, monthly: Limit, source: string, updated_at: string | null}"},
+    {"TenantTiers", "{tenant_id: string, done?: boolean, collections: [{name: string, tier: \"disk\" | \"bucket\", vectors: integer, storage_bytes: integer, object_bytes: integer, reason?: string}]}"},
     {"TenantState", "{tenant_id: string, state: string}"},
     {"IpLists", "{tenant_id?: string, allowlist?: [string], blocklist?: [string]}"},
     {"Migration", "{plan_id: string, phase: string, total: integer, succeeded: integer, failed: integer, skipped: integer, stopped: boolean}"},

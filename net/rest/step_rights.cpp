@@ -12,7 +12,7 @@ boost::asio::awaitable<result<void>> authorize_step(handler_context& c, const ro
   const scoped_access access{&*who.scopes, needed, to.function, c.config.auth.read_write_manages_collections};
   call_context step(c.scope.who(), c.scope.deadline_us(), access);
   // A scope can name an alias, which only the catalog resolves.
-  const auto opened = co_await c.db.open(step, collection, false);
+  const auto opened = co_await c.db.open_catalog(step, collection);
   if (!opened && info(opened.error().code).http_status == 403) co_return opened.error();
   co_return result<void>();
 }

@@ -10,13 +10,16 @@ namespace waggle::rest {
 inline std::vector<route_schema> with_usage_routes(std::vector<route_schema> all) {
   const std::initializer_list<route_schema> own{
       {"GET /cluster/tenants",
-       "{tenants: [{tenant_id: string, storage_used_bytes: integer, collections: integer, vectors: integer, active: "
-       "boolean, state: string, leader: string}], total: integer, next_cursor?: string}",
+       "{tenants: [{tenant_id: string, storage_used_bytes: integer, offloaded_bytes: integer, collections: integer, "
+       "vectors: integer, active: boolean, state: string, leader: string}], total: integer, next_cursor?: string}",
        "", "limit?: integer, cursor?: string"},
       {"GET /cluster/costs",
        "{tenants: [{tenant_id: string, cpu_us: integer, total_cpu_us: integer, memory_bytes: integer, disk_bytes: "
        "integer}], nodes_missing: [string], next_cursor?: string}",
        "", "limit?: integer, cursor?: string"},
+      {"GET /hub/tenant/{id}/tiers", "TenantTiers", "", ""},
+      {"POST /hub/tenant/{id}/offload", "TenantTiers", "", ""},
+      {"POST /hub/tenant/{id}/onload", "TenantTiers", "", ""},
       {"GET /cluster/usage",
        "{tenant_id: string, storage: object, rate_limits: object, collections: integer, vectors: integer, "
        "period_start: string, period_end: string}",

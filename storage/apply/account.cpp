@@ -155,7 +155,7 @@ result<recounted> recount(const write_overlay& store, const tenant_id& owner, Co
   out.bytes = *backups;
   for (const auto& c : *collections)
     for (std::uint32_t s = 0; s < c.config.shard_count; ++s) {
-      const result<shard_counters> there = c.spread || c.restoring() ? stored_counters(store, keys, c.id, shard_id(s)) : count(keys, c.id, shard_id(s));
+      const result<shard_counters> there = c.spread || c.restoring() || c.offloaded() ? stored_counters(store, keys, c.id, shard_id(s)) : count(keys, c.id, shard_id(s));
       if (!there) return there.error();
       const auto kept = snapshot_bytes(store, keys, c.id, shard_id(s));
       if (!kept) return kept.error();
@@ -201,6 +201,7 @@ result<std::optional<recounted>> find_drift(const kv_store& kv, const tenant_id&
     return used;
   };
   if (!*after || !(written((*after)->now.total) == written(now.total))) return std::optional<recounted>();
+  if ((*after)->objects != (*before)->objects) return std::optional<recounted>();
   const auto apart = [](std::uint64_t a, std::uint64_t b) { return a > b ? a - b : b - a; };
   return std::optional(recounted{apart(now.collections, counted->collections), apart(now.points, counted->points),
                                  apart(now.bytes, counted->bytes)});

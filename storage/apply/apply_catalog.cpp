@@ -268,6 +268,7 @@ result<void> state_machine::runner::drop_collection(const std::shared_ptr<const 
   if (record->spread)
     if (auto retired = retire_shards(*record->spread); !retired) return retired;
   keep_collection(record->id);
+  release_objects(record->id);
   if (tx_.history.on()) {
     tx_.history.keep_dropped(*record, bytes);
   } else {
@@ -302,6 +303,7 @@ result<void> state_machine::runner::operator()(const erase_tenant_op&) {
   for (auto& record : *collections)
     if (auto dropped = drop_collection(std::make_shared<const collection_record>(std::move(record)), false); !dropped)
       return dropped;
+  release_objects(collection_id{});
   // Where the tenant's database could not be used it went first, with all that it held; the account still says how much that was.
   if (auto& now = tenant_->now; now.has_data()) {
     now.graph = {};

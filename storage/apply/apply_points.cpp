@@ -44,7 +44,7 @@ result<write_outcome> state_machine::runner::run() {
 
 result<void> state_machine::runner::run_parts() {
   const auto of_no_collection = [](const operation& op) {
-    return holds_one_of<create_collection_op, count_reads_op, begin_report_op, end_report_op, erase_tenant_op, hold_backups_op, build_aside_op, spread_op>(op);
+    return holds_one_of<create_collection_op, count_reads_op, begin_report_op, end_report_op, erase_tenant_op, hold_backups_op, build_aside_op, spread_op, offload_op>(op);
   };
   if (const auto policy = policy_in(entry_)) return set_history(*policy);
   if (about_records()) return run_records();
@@ -71,6 +71,7 @@ result<void> state_machine::runner::run_parts() {
       if (!collection_ && !of_no_collection(op)) return refuse(ec::collection_not_found);
       if (about_graph() && !may_change_graph(op)) return refuse(ec::collection_not_found);
       if (collection_ && collection_->spread && is_about_points(op)) return refuse(ec::not_ready, has_moved);
+      if (collection_ && collection_->offloaded() && (is_about_points(op) || holds_one_of<snapshot_task_op>(op))) return refuse_as_offloaded();
       if (collection_ && collection_->locked() && is_about_points(op) && !holds_one_of<filter_write_op>(op) && tx_.recorder == nullptr)
         return refuse_as_busy();
       if (auto done = std::visit(*this, op); !done) return done.error().code == ec::payload_too_large ? refuse(done.error().code, done.error().message) : done;
@@ -177,6 +178,7 @@ result<void> state_machine::runner::operator()(const copy_points_op& op) {
   if (!source) return source.error();
   if (!*source || (*source)->config.is_graph() || op.source_shard.value >= (*source)->config.shard_count) return refuse(ec::collection_not_found);
   if ((*source)->spread) return refuse(ec::not_ready, has_moved);
+  if ((*source)->offloaded()) return refuse_as_offloaded();
   if ((*source)->locked()) return refuse_as_busy(source->get());
   auto from = tx_.shard(*source, op.source_shard);
   if (!from) return from.error();

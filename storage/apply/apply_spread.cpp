@@ -89,6 +89,7 @@ result<void> state_machine::runner::begin_spreading(const spread_step& step) {
   const auto record = machine_.find_collection(tx_, entry_.owner, step.which);
   if (!record) return record.error();
   if (!*record || (*record)->aside()) return refuse(ec::collection_not_found);
+  if ((*record)->offloaded()) return refuse_as_offloaded();
   const bool fits = step.groups.size() >= (*record)->config.shard_count && std::ranges::all_of(step.groups, [](group_id g) { return g.value < 64; });
   const auto& source = (*record)->spread;
   if (source.has_value() != (step.what == kind::reshard) || !fits || (source && source->first.value != step.seq)) return refuse(ec::conflict);

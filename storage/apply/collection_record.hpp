@@ -46,6 +46,8 @@ struct collection_record {
   bool locked() const { return task && task->kind != task_kind::snapshot; }
   /// A graph gets notes with its first vector index. Until then its shard is never loaded, and keeps no tombstones.
   bool is_indexed() const { return !config.is_graph() || !notes.empty(); }
+  /// Its points are in a bucket (ADR 0123).
+  bool offloaded() const { return tier_changes % 2 == 1; }
   /// Being built: it has no name, and nobody sees it.
   bool aside() const { return config.name.empty(); }
   /// Parsed on first use, so the notes of this object must not change afterwards.
@@ -62,6 +64,7 @@ struct collection_record {
   std::uint64_t ttl_seconds = 0;        ///< how long a point lives that is written now; 0 = for ever
   std::optional<spread_place> spread{};
   std::optional<snapshot_task> task{};  ///< never with `spread`: the shards have their own
+  std::uint64_t tier_changes = 0;       ///< how often its points have left the store or returned
   schema_cell parsed{};                 ///< not stored
 };
 inline constexpr std::size_t collection_aliases_max = 1000;

@@ -6,8 +6,10 @@
 #include "base/codec.hpp"
 #include "storage/apply/keyspace.hpp"
 #include "storage/apply/snapshot_task.hpp"
+#include "storage/apply/tier_record.hpp"
 #include "storage/kv/held_snapshots.hpp"
 #include "storage/kv/lost_vector_marks.hpp"
+#include "storage/kv/offload_source.hpp"
 
 namespace waggle {
 namespace {
@@ -46,6 +48,18 @@ result<void> scan_whole(const kv_store& kv, const std::string& begin, const std:
   if (!*progress || ((*progress)->kind == task_kind::writing && holds.version() != version)) return {};
   return check_readable((*progress)->kind);
 }
+
+collection_id collection_in(std::string_view key) { return collection_id(tenant_keyspace::read_be64(key.substr(sizeof(tenant_id), 8))); }
+
+result<tier_record> tier_of(const kv_store& kv, const kv_snapshot* at, std::string_view key) {
+  if (!is_offloaded_kind(key)) return tier_record();
+  return read_tier(write_overlay(kv, at), tenant_keyspace::owner_of(key), collection_in(key));
+}
+
+result<std::shared_ptr<const offloaded_keys>> open_object(const kv_store& kv, std::string_view key, const object_descriptor& object) {
+  if (kv.offloads() == nullptr) return failure(ec::not_ready, "The collection is offloaded to a bucket, which only a running node reads");
+  return kv.offloads()->open(tenant_keyspace::owner_of(key), collection_in(key), object);
+}
 }  // namespace
 
 result<std::vector<std::string>> collection_store::ask(std::vector<shard_line::question> questions) const {
@@ -58,6 +72,21 @@ result<collection_store::value> collection_store::get(const std::string& key) co
     auto one = get(std::span(&key, 1));
     return one ? result<value>(std::move(one->front())) : one.error();
   }
+  // A key that is there is right, even in the middle of an onload. One that is missing must be missing in one tier throughout.
+  for (std::uint64_t changes = 0;;) {
+    auto stored = get_stored(key);
+    if (!stored || *stored) return stored;
+    const auto tier = tier_of(*kv_, at_, key);
+    if (!tier) return tier.error();
+    if (tier->object) {
+      const auto object = open_object(*kv_, key, *tier->object);
+      return object ? (*object)->get(key) : object.error();
+    }
+    if (std::exchange(changes, tier->changes) == tier->changes) return stored;
+  }
+}
+
+result<collection_store::value> collection_store::get_stored(const std::string& key) const {
   std::string bytes;
   const lost_vector_marks marks(marks_lost_);
   for (const auto& holds = *kv_->held();;) {
@@ -111,8 +140,19 @@ result<std::vector<collection_store::value>> collection_store::get(std::span<con
 
 result<void> collection_store::scan(kv_family family, const std::string& begin, const std::string& end, kv_store::visitor visit, std::size_t bytes) const {
   if (!is_spread_) {
+    if (family != kv_family::points) return kv_->scan(family, begin, end, visit, at_);
+    const auto tier = tier_of(*kv_, at_, begin);
+    if (!tier) return tier.error();
+    if (tier->object) {
+      const auto object = open_object(*kv_, begin, *tier->object);
+      return object ? (*object)->scan(begin, end, visit) : object.error();
+    }
     const lost_vector_marks marks(marks_lost_);
-    return at_ || family != kv_family::points ? kv_->scan(family, begin, end, visit, at_) : scan_whole(*kv_, begin, end, visit);
+    if (at_) return kv_->scan(family, begin, end, visit, at_);
+    if (auto scanned = scan_whole(*kv_, begin, end, visit); !scanned) return scanned;
+    const auto after = tier_of(*kv_, nullptr, begin);
+    if (!after) return after.error();
+    return after->changes == tier->changes ? result<void>() : failure(ec::not_ready, std::string(collection_offloaded));
   }
   std::string key = begin;
   for (auto page_bytes = bytes != 0 ? bytes : first_page_bytes;; page_bytes = std::min(4 * page_bytes, page_bytes_max)) {

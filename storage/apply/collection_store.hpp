@@ -1,5 +1,6 @@
 #pragma once
-// The keys of one collection, wherever its shards are: in this node's store, or behind a line (ADR 0046). They are named as if all were here.
+// The keys of one collection, wherever its shards are: in this node's store, behind a line (ADR 0046), or in a bucket (ADR 0123).
+// They are named as if all were here.
 // Blocking, and with a line as that says. Any thread.
 #include <memory>
 #include <optional>
@@ -38,6 +39,7 @@ class collection_store {
   static result<std::string> answer(const kv_store& kv, const kv_snapshot* at, const tenant_id& annex, collection_id collection, std::string_view question);
 
  private:
+  result<value> get_stored(const std::string& key) const;
   result<std::vector<std::string>> ask(std::vector<shard_line::question> questions) const;
   const kv_store* kv_;
   const kv_snapshot* at_;

@@ -28,6 +28,8 @@ class tenant_keyspace {
   std::string parent_count(collection_id c, shard_id s, std::string_view parent) const { return key(c, s, 'R', parent); }
   std::string snapshot_point(collection_id c, shard_id s, std::string_view snapshot, std::string_view id) const;
   std::string manifest(collection_id c, shard_id s) const { return key(c, s, 'M', {}); }
+  /// Under no shard, so that it stays with a deleted collection's history.
+  std::string tier(collection_id c) const { return key(c, shard_id(0xffffffff), 'L', {}); }
   std::string graph_piece(collection_id c, shard_id s, std::uint64_t first_row) const { return key(c, s, 'G', be64(first_row)); }
   /// Of a point that has an end: by that, then by version.
   std::string expiry(collection_id c, shard_id s, std::int64_t expires_ms, seq_no seq) const {

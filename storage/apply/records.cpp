@@ -3,6 +3,7 @@
 #include "base/codec.hpp"
 #include "base/names.hpp"
 #include "base/uuid.hpp"
+#include "storage/apply/bucket_object_codec.hpp"
 #include "storage/log/entry_codec.hpp"
 #include "storage/vector_codec.hpp"
 
@@ -13,6 +14,7 @@ constexpr std::uint8_t expiring_version = 2;  // of points that have an end, and
 // 3 for one that is not spread, 2 if it has no aliases, notes and end of its points either, as earlier versions read them.
 constexpr std::uint8_t collection_version_with_spread = 4;
 constexpr std::uint8_t collection_version_with_task = 5;
+constexpr std::uint8_t collection_version_with_tier = 6;
 constexpr std::uint8_t indexed_snapshot_version = 2;
 constexpr std::uint8_t point_version_with_vectors = 3;
 
@@ -100,6 +102,10 @@ bool has_ended(std::string_view bytes, std::int64_t now_ms) {
 std::string encode_collection(const collection_record& record) {
   std::string out;
   byte_writer w(out);
+  if (record.tier_changes != 0) {
+    w.fixed(collection_version_with_tier);
+    w.varint(record.tier_changes);
+  }
   const bool plain = record.aliases.empty() && record.notes.empty() && record.ttl_seconds == 0 && !record.spread && !record.task;
   w.fixed<std::uint8_t>(plain ? 2 : record.task ? collection_version_with_task : record.spread ? collection_version_with_spread : 3);
   w.raw({reinterpret_cast<const char*>(record.owner.bytes.data()), 16});
@@ -129,9 +135,13 @@ std::string encode_collection(const collection_record& record) {
 
 result<collection_record> decode_collection(std::string_view bytes) {
   byte_reader r(bytes);
-  const auto found = r.fixed<std::uint8_t>();
-  if (found < 1 || found > collection_version_with_task) return corrupt("collection version");
+  auto found = r.fixed<std::uint8_t>();
   collection_record record;
+  if (found == collection_version_with_tier) {
+    record.tier_changes = r.varint();
+    found = r.fixed<std::uint8_t>();
+  }
+  if (found < 1 || found > collection_version_with_task) return corrupt("collection version");
   if (const auto owner = r.raw(16); owner.size() == 16) std::memcpy(record.owner.bytes.data(), owner.data(), 16);
   record.id = collection_id(r.fixed<std::uint64_t>());
   record.config = decode_config(r);
@@ -194,6 +204,7 @@ constexpr std::uint8_t tenant_version_with_annexes = 6;
 constexpr std::uint8_t tenant_version_with_models = 7;
 constexpr std::uint8_t tenant_version_with_graph = 8;
 constexpr std::uint8_t tenant_version_with_work = 9;
+constexpr std::uint8_t tenant_version_with_objects = 10;
 
 template <class Counters, class Each>
 void each_counter(Counters& u, std::uint8_t record_version, Each each) {
@@ -252,6 +263,10 @@ result<usage_mark> decode_mark(std::string_view bytes) {
 std::string encode_tenant(const tenant_record& record) {
   std::string out;
   byte_writer w(out);
+  if (!record.objects.empty()) {
+    w.fixed(tenant_version_with_objects);
+    write_objects(w, record.objects);
+  }
   // The other marks are older, and counters only grow.
   const auto written = record.now.total.total_cpu_us > 0 ? tenant_version_with_work
                        : tells_of_graph(record)    ? tenant_version_with_graph
@@ -284,10 +299,14 @@ std::string encode_tenant(const tenant_record& record) {
 
 result<decoded_tenant> decode_tenant(std::string_view bytes) {
   byte_reader r(bytes);
-  const auto found = r.fixed<std::uint8_t>();
-  if (found < 1 || found > tenant_version_with_work) return corrupt("tenant version");
+  auto found = r.fixed<std::uint8_t>();
   decoded_tenant out;
   auto& record = out.record;
+  if (found == tenant_version_with_objects) {
+    record.objects = read_objects(r);
+    found = r.fixed<std::uint8_t>();
+  }
+  if (found < 1 || found > tenant_version_with_work) return corrupt("tenant version");
   record.expires = found == expiring_tenant_version;
   record.last_collection = collection_id(r.fixed<std::uint64_t>());
   if (found == 1) {

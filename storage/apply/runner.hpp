@@ -73,6 +73,8 @@ class state_machine::runner {
   // Collections that are spread over groups: apply_spread.cpp.
   result<void> operator()(const spread_op& op);
   result<void> operator()(const shard_terms_op& op);
+  // Collections in a bucket: apply_offload.cpp.
+  result<void> operator()(const offload_op& op);
   // The property graph: apply_graph.cpp.
   result<void> operator()(const commit_graph_op& op);
 
@@ -105,6 +107,15 @@ class state_machine::runner {
   result<void> begin_shard_history();
   void end_shard_history(shard_account& account);
   result<void> change_shard_history(const spread_step& step);
+  // apply_offload.cpp
+  result<void> commit_offload(const offload_op& op, bucket_object& object);
+  result<void> put_onloaded_keys(const offload_op& op, collection_id collection);
+  /// `descriptor`: of the object that has the points from now on; "": the store has them.
+  result<void> change_tier(collection_id collection, std::string_view descriptor);
+  void set_state(bucket_object& object, object_state state) const;
+  /// Of a collection that is being deleted; 0: of an erased tenant.
+  void release_objects(collection_id collection);
+  result<void> refuse_as_offloaded();
   // apply_graph.cpp
   bool about_graph() const { return collection_ && collection_->config.is_graph(); }
   bool may_change_graph(const operation& op) const;

@@ -6,9 +6,11 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/error.hpp"
 #include "base/ids.hpp"
+#include "storage/apply/bucket_object.hpp"
 #include "storage/log/quota_limits.hpp"
 #include "storage/model_usage.hpp"
 
@@ -94,6 +96,7 @@ struct tenant_record {
   std::uint64_t annexes = 0;      ///< a bit for each group in which it has, or had, a shard of a spread collection
   holding leased;                 ///< to these shards, and not used yet
   std::uint64_t graph_stamp = 0;  ///< names the state of its graph; 0: nothing was written
+  std::vector<bucket_object> objects;  ///< they outlive an erasure, until they are deleted
 };
 std::string encode_tenant(const tenant_record& record);
 /// A record of version 1 knows `last_collection` and `now.collections` only: `complete` is false.

@@ -11,6 +11,7 @@
 #include "storage/apply/snapshot_task.hpp"
 #include "storage/chunk_stage.hpp"
 #include "storage/kv/lost_vector_marks.hpp"
+#include "storage/kv/offload_source.hpp"
 
 namespace waggle {
 namespace {
@@ -66,6 +67,7 @@ result<tenant_view> tenant_view::take(const kv_store& kv, const tenant_context& 
   const auto& owner = view.keys_.emplace(who).owner();
   view.kv_ = &kv;
   view.now_ms_ = now_ms;
+  if (kv.offloads() != nullptr) view.objects_held_ = kv.offloads()->hold(owner);
   view.snapshot_ = at ? std::move(at) : kv.snapshot(owner);
   if (!view.snapshot_) {
     if (kv.quarantined(owner)) return failure(ec::tenant_unavailable);
@@ -105,6 +107,7 @@ result<tenant_view> tenant_view::take_past(const kv_store& kv, const tenant_cont
   view.kv_ = &kv;
   view.now_ms_ = now_ms;
   view.lsn_ = lsn;
+  if (kv.offloads() != nullptr) view.objects_held_ = kv.offloads()->hold(owner);
   view.snapshot_ = kv.snapshot(owner);
   if (!view.snapshot_) return failure(ec::tenant_unavailable);
   const auto past = history_reader::open(kv, view.snapshot(), owner);

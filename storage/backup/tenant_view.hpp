@@ -65,6 +65,7 @@ class tenant_view {
 
   const kv_store* kv_ = nullptr;
   std::optional<tenant_keyspace> keys_;
+  std::shared_ptr<void> objects_held_;           ///< those in a bucket that the snapshot names
   std::shared_ptr<const kv_snapshot> snapshot_;  ///< null: the tenant has no database, and so nothing
   std::uint64_t lsn_ = 0;
   std::int64_t now_ms_ = 0;

@@ -34,6 +34,7 @@ namespace waggle {
 
 class damage_registry;
 class held_snapshots;
+class offload_source;
 class vector_source;
 class write_journal;
 
@@ -113,6 +114,9 @@ class kv_store {
   damage_registry& damage() const;
   /// Those that readers of some keys use instead of the present.
   const std::shared_ptr<held_snapshots>& held() const;
+  /// Null unless a running node has set it. The source outlives its readers.
+  offload_source* offloads() const { return offloads_; }
+  void read_offloaded_by(offload_source* source) { offloads_ = source; }
   /// For a caller that has found a record of the shared database damaged. Other failures are ignored. Does not block.
   void note_damage(const failure& why) const;
 
@@ -197,6 +201,7 @@ class kv_store {
   explicit kv_store(std::unique_ptr<impl> p);
   result<void> write_parts(const kv_batch& batch, kv_sync sync);
   std::unique_ptr<impl> impl_;
+  std::atomic<offload_source*> offloads_ = nullptr;
 };
 
 }  // namespace waggle

@@ -204,6 +204,15 @@ struct op_writer {
     w.text(op.parent);
     put(w, op.kept);
   }
+  void operator()(const offload_op& op) {
+    w.fixed(static_cast<std::uint8_t>(op.what));
+    put(w, op.object);
+    w.varint(op.collection.value);
+    w.varint(op.last_seqs);
+    w.text(op.descriptor);
+    put(w, op.keys);
+    put(w, op.values);
+  }
   void operator()(const spread_op& op) { w.text(op.step); }
   void operator()(const shard_terms_op& op) { w.text(op.terms); }
 };
@@ -291,6 +300,13 @@ set_index_op get_set_index(byte_reader& r) {
   return op;
 }
 
+offload_op get_offload(byte_reader& r) {
+  offload_op op{static_cast<offload_op::step>(r.fixed<std::uint8_t>()), get_bytes16<object_id>(r), collection_id(r.varint()), r.varint(),
+                std::string(r.text()), get_strings(r), get_strings(r)};
+  if (op.what > offload_op::step::forget || op.keys.size() != op.values.size()) r.fail();
+  return op;
+}
+
 operation get_operation(byte_reader& r, std::uint8_t version) {
   switch (r.fixed<std::uint8_t>()) {
     case 0: return create_collection_op{decode_config(r)};
@@ -365,6 +381,7 @@ operation get_operation(byte_reader& r, std::uint8_t version) {
     case 41: return get_document(r);
     case 42: return replace_collection_op{std::string(r.text())};
     case 43: return drop_replaced_op{std::string(r.text()), get_strings(r)};
+    case 44: return get_offload(r);
     default: r.fail(); return delete_collection_op{};
   }
 }

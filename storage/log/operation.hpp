@@ -11,6 +11,7 @@
 #include "base/ids.hpp"
 #include "storage/log/collection_config.hpp"
 #include "storage/log/document_operation.hpp"
+#include "storage/log/offload_operation.hpp"
 #include "storage/log/precondition.hpp"
 #include "storage/log/quota_limits.hpp"
 #include "storage/log/read_counts.hpp"
@@ -207,7 +208,7 @@ struct operation : std::variant<create_collection_op, update_collection_op, dele
                                delete_unchanged_op, hold_backups_op, build_aside_op, take_place_op, set_encoding_op, carry_graph_op,
                                spread_op, shard_terms_op, snapshot_indexes_op, snapshot_task_op, delete_snapshot_op, trim_changes_op,
                                filter_write_op, change_vectors_op, commit_graph_op, precondition_op, import_snapshot_op, document_op,
-                               replace_collection_op, drop_replaced_op> {
+                               replace_collection_op, drop_replaced_op, offload_op> {
   using variant::variant;
 };
 

@@ -7,6 +7,7 @@ import uuid
 from numpy.random import default_rng
 
 from backup_steps import new_master_key
+from bucket_proxy import offload_settings
 from cluster_nodes import Cluster
 from cluster_world import INBOUND_SECRET
 from cypher_client import Cypher
@@ -58,6 +59,7 @@ class Deployment(contextlib.ExitStack):
             "split": {"limits.shard_split_mb": 1},
             "model": providers_setting(self.directory, self.model.embedder()),
             "bucket": self.s3.settings(),
+            "offloading": offload_settings(self.s3.port),
             "shared_backups": {"backup.shared": "true", "backup.backup_dir": self.directory / "shared"},
         }
         settings = {"backup.cluster_dir": self.directory / "cluster_backups"}
@@ -157,6 +159,19 @@ class Tenant:
     def wait_until_distributed(self):
         client = self.client()
         Cluster.wait_until(lambda: client.ok("GET", "/collections/docs")["sharding"].get("groups"))
+
+    def offload(self):
+        """Whatever can go is in the bucket afterwards."""
+        operator = self.deployment.operator()
+
+        def is_offloaded():
+            answer = operator.post(f"/hub/tenant/{self.id}/offload")
+            assert answer.status in (200, 409, 503), answer
+            listed = answer.json().get("collections", [])
+            docs = next((one for one in listed if one["name"] == "docs"), {})
+            return docs.get("tier") == "bucket" or "distributed" in docs.get("reason", "")
+
+        Cluster.wait_until(is_offloaded)
 
     def write(self):
         self.writes += 1

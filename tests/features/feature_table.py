@@ -60,7 +60,8 @@ def encryption(tenant):
         with contextlib.suppress(FileNotFoundError, IsADirectoryError):
             assert "exports" in file.parts or MARKER.encode() not in file.read_bytes(), file
     for name, content in list(deployment.s3.objects.items()):
-        assert "/keys/" in name or content.startswith(b"WGLFILE2"), name
+        assert "/keys/" in name or content.startswith(b"WGLFILE2") or name.endswith(".wgo"), name
+        assert MARKER.encode() not in content, name
 
 
 def on_disk(tenant):
@@ -255,6 +256,11 @@ def hibernation(tenant):
     eventually_passes(hibernate)
 
 
+def offloading(tenant):
+    yield
+    tenant.offload()
+
+
 def crash(tenant):
     yield
     nodes = tenant.deployment.nodes
@@ -302,6 +308,7 @@ FEATURES = {
     "cluster_backups": Feature(cluster_backups),
     "stale_reads": Feature(stale_reads, ("cluster",)),
     "hibernation": Feature(hibernation, tenant_request=("POST", "/hub/tenant/{id}/hibernate")),
+    "offloading": Feature(offloading, ("offloading",), ("POST", "/hub/tenant/{id}/offload")),
     "clone": Feature(clone, tenant_request=MIGRATE),
     "export": Feature(export, tenant_request=MIGRATE),
     "transfer": Feature(transfer, tenant_request=MIGRATE),
@@ -315,5 +322,6 @@ FEATURES = {
 # Options with which no node starts, and what it says.
 REFUSED = {
     frozenset({"cluster", "tenant_databases"}): "can't be storage in a cluster",
+    frozenset({"standalone", "offloading"}): "needs multi-tenant mode",
     frozenset({"encryption", "shared_backups"}): "can't be combined with tenancy.encryption.enabled",
 }

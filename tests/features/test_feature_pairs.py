@@ -21,7 +21,7 @@ def refusals_of(names):
 
 
 def lacks_tenants(names):
-    return "standalone" in names and any(FEATURES[name].tenant_request for name in names)
+    return "standalone" in names and not refusals_of(names) and any(FEATURES[name].tenant_request for name in names)
 
 
 def pairs(wanted):
@@ -76,6 +76,8 @@ def combine(deployments, names):
             tenant.write()
         acted = set()
         for name, scenario in scenarios.items():
+            if "offloading" in names:  # The checks have brought it back.
+                tenant.offload()
             with pytest.raises(StopIteration):
                 scenario.send(acted)
             acted.add(name)

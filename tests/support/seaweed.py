@@ -21,7 +21,7 @@ def program():
 class Seaweed:
     """Started with one bucket and one key; `request` asks it as the holder of that key."""
 
-    def __init__(self, directory):
+    def __init__(self, directory, volumes=20):
         ports = {f"{part}.port{kind}": free_port() for part in ("master", "volume", "filer", "s3") for kind in ("", ".grpc")}
         self.port = ports["s3.port"]
         directory.mkdir(parents=True)
@@ -31,7 +31,7 @@ class Seaweed:
         with open(self.log, "wb") as log:
             self.process = subprocess.Popen(
                 [program(), "server", f"-dir={directory}", "-ip=127.0.0.1", *(f"-{name}={port}" for name, port in ports.items()),
-                 "-master.volumeSizeLimitMB=64", "-volume.max=20", "-s3", f"-s3.config={directory / 's3.json'}"],
+                 "-master.volumeSizeLimitMB=64", f"-volume.max={volumes}", "-s3", f"-s3.config={directory / 's3.json'}"],
                 stdin=subprocess.DEVNULL, stdout=log, stderr=log, cwd=directory)
 
     def wait_ready(self, timeout=60):

@@ -301,7 +301,10 @@ struct command_line {
     const std::pair<const char*, const char*> acts[] = {{"suspend", "Reject a tenant's requests and keep its data"},
                                                         {"resume", "End a tenant's suspension"},
                                                         {"hibernate", "Unload a tenant from memory until its next request"},
-                                                        {"wake", "Load a hibernated tenant"}};
+                                                        {"wake", "Load a hibernated tenant"},
+                                                        {"offload", "Move a tenant's collections to the bucket until its next request"},
+                                                        {"onload", "Move a tenant's collections back from the bucket"},
+                                                        {"tiers", "List a tenant's collections on disk and in the bucket"}};
     for (const auto& [name, help] : acts) {
       tenant_acts.push_back(tenant->add_subcommand(name, help)->fallthrough());
       tenant_acts.back()->add_option("tenant", tenant_id, "UUID of the tenant")->required();

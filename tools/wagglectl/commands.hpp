@@ -57,7 +57,7 @@ outcome<exit_code> run_hub_keys_revoke(command_context& context, const hub_key_o
 outcome<exit_code> run_ip_lists(command_context& context, const ip_lists_options& options);
 outcome<exit_code> run_tenant_list(command_context& context);
 outcome<exit_code> run_tenant_show(command_context& context, const std::string& tenant);
-/// `what`: suspend, resume, hibernate or wake.
+/// `what`: suspend, resume, hibernate, wake, offload, onload or tiers.
 outcome<exit_code> run_tenant_act(command_context& context, const std::string& tenant, const std::string& what);
 outcome<exit_code> run_tenant_quota(command_context& context, const tenant_quota_options& options);
 outcome<exit_code> run_tenant_cleanup(command_context& context, const std::string& tenant, bool delete_backups);

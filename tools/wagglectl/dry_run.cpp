@@ -38,6 +38,7 @@ bool safe_in_dry_run(const CLI::App& command, const std::string& path) {
                                                        "tenancy decrypt",
                                                        "tenant list",
                                                        "tenant show",
+                                                       "tenant tiers",
                                                        "upgrade status",
                                                        "usage",
                                                        "version"};
@@ -74,6 +75,8 @@ bool safe_in_dry_run(const CLI::App& command, const std::string& path) {
                                                           "tenant export",
                                                           "tenant hibernate",
                                                           "tenant ip-lists",
+                                                          "tenant offload",
+                                                          "tenant onload",
                                                           "tenant quota",
                                                           "tenant resume",
                                                           "tenant suspend",

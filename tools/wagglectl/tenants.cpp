@@ -5,6 +5,7 @@
 #include "tools/wagglectl/commands.hpp"
 #include "tools/wagglectl/json_access.hpp"
 #include "tools/wagglectl/json_fields.hpp"
+#include "tools/wagglectl/tenant_tiers.hpp"
 
 namespace waggle::ctl {
 namespace {
@@ -57,7 +58,7 @@ outcome<exit_code> run_tenant_list(command_context& context) {
       const json_value t(item);
       all.append(all.size() > 1 ? "," : "").append(t.to_text());
       rows.push_back({shown(t["tenant_id"]), shown(t["state"]), shown(t["collections"]), shown(t["vectors"]),
-                      shown_bytes(t["storage_used_bytes"]), shown_bytes(t["storage_quota_bytes"])});
+                      shown_bytes(t["storage_used_bytes"]), shown_bytes(t["storage_quota_bytes"]), shown_bytes(t["offloaded_bytes"])});
     }
     const auto next = text_of((*root)["next_cursor"]);
     cursor = next.empty() ? "" : "&cursor=" + std::string(next);
@@ -65,7 +66,7 @@ outcome<exit_code> run_tenant_list(command_context& context) {
   if (context.json())
     context.io.out << "{\"tenants\":" << all << "]}\n";
   else
-    print_table(context.io.out, {"TENANT", "STATE", "COLLECTIONS", "VECTORS", "STORAGE", "QUOTA"}, rows);
+    print_table(context.io.out, {"TENANT", "STATE", "COLLECTIONS", "VECTORS", "STORAGE", "QUOTA", "OFFLOADED"}, rows);
   return exit_code::ok;
 }
 
@@ -85,10 +86,11 @@ outcome<exit_code> run_tenant_show(command_context& context, const std::string& 
 }
 
 outcome<exit_code> run_tenant_act(command_context& context, const std::string& tenant, const std::string& what) {
-  if (context.global.dry_run) {
+  if (context.global.dry_run && what != "tiers") {
     context.io.out << "would " << what << " tenant " << printable(tenant) << '\n';
     return exit_code::ok;
   }
+  if (what == "offload" || what == "onload" || what == "tiers") return run_tenant_tiers(context, tenant, what);
   auto api = context.api();
   const auto root = api.post(route_of(tenant, what), "");
   return answer(context, root, [&](json_value t) { context.io.out << "tenant " << shown(t["tenant_id"]) << ": " << shown(t["state"]) << '\n'; });

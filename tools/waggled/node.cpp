@@ -17,6 +17,7 @@
 #include "cluster/control/node_secrets.hpp"
 #include "net/admin/costs.hpp"
 #include "net/admin/damage.hpp"
+#include "net/admin/offload.hpp"
 #include "net/admin/services.hpp"
 #include "net/admin/upgrade.hpp"
 #include "net/admin/usage.hpp"
@@ -146,6 +147,7 @@ result<void> node::start() {
       children::service("point_expiry", tenancy_->expiry),
       children::service("disk_reclaim", tenancy_->reclaimer),
       children::service("scrub", tenancy_->scrubs),
+      children::service("offload", tenancy_->offloads),
       children::service("history_retention", tenancy_->history),
       {"job_runners", resume_migration, [this] { data_->jobs->stop(); }},
       children::service("embedding_jobs", tenancy_->embedding),
@@ -367,6 +369,7 @@ rest::route_table node::routes() {
   else
     table.add(rest::cluster_routes, {config_, state_, roll});
   table.add(rest::scrub_routes, {state_, *tenancy_->scrubs});
+  table.add(rest::offload_routes, {roll, *tenancy_->offloads});
   table.add(rest::store_routes, {*tenancy_->reclaimer});
   table.add(rest::upgrade_routes, {*data_->upgrade});
   table.add(rest::damage_routes, {state_, *tenancy_->damage, cluster_->rpc.get()});

@@ -20,6 +20,7 @@
 #include "actors/documents/embedding_jobs.hpp"
 #include "actors/identity/local_identity.hpp"
 #include "actors/metering/metering.hpp"
+#include "actors/offload/offload_service.hpp"
 #include "actors/sharding/spread_collections.hpp"
 #include "actors/tenancy/damage_monitor.hpp"
 #include "actors/tenancy/disk_reclaimer.hpp"
@@ -132,6 +133,8 @@ struct tenancy_subsystem {
   std::unique_ptr<bucket> s3;               ///< null without backup.s3
   std::unique_ptr<backup_service> backups;  ///< null without backup.enabled, as is the next
   std::unique_ptr<cluster_keeper> cluster_backups;
+  std::unique_ptr<bucket> offload_s3;  ///< null without offload.s3
+  std::unique_ptr<offload_service> offloads;
 };
 
 /// What serves clients.

@@ -23,6 +23,7 @@ const ORDERS = {
   "CPU time": (tenant) => tenant.total_cpu_us,
   Memory: (tenant) => tenant.memory_bytes,
   Disk: (tenant) => tenant.disk_bytes,
+  "In bucket": (tenant) => tenant.offloaded_bytes,
 };
 
 /**
@@ -84,6 +85,7 @@ export function tenantsPage(context) {
       ["CPU time", (tenant) => `${count(Math.round(tenant.total_cpu_us / 1e6))} s`, "number"],
       ["Memory", (tenant) => bytes(tenant.memory_bytes), "number"],
       ["Disk", (tenant) => bytes(tenant.disk_bytes), "number"],
+      ["In bucket", (tenant) => bytes(tenant.offloaded_bytes), "number"],
       ["Actions", (tenant) => tenantActions(context, tenant, view.refresh), "buttons"],
     ]);
     const rest = found.length > ROWS_MAX && h("footer", {}, `The largest ${ROWS_MAX} of ${plural(found.length, "tenant")}. Find the others by ID.`);
@@ -96,10 +98,11 @@ export function tenantsPage(context) {
     tenants = loaded;
     if (tenants.length === 0) return h("div", { class: "card" }, emptyState("tenants", "No tenants yet", "A tenant appears with its first write."));
     showList();
-    const sum = (/** @type {"vectors" | "storage_used_bytes"} */ name) => tenants.reduce((total, tenant) => total + tenant[name], 0);
+    const sum = (/** @type {"vectors" | "storage_used_bytes" | "offloaded_bytes"} */ name) => tenants.reduce((total, tenant) => total + tenant[name], 0);
     const suspended = tenants.filter((tenant) => tenant.state === "suspended").length;
     return [
-      tiles([["Tenants", count(tenants.length)], ["Suspended", count(suspended)], ["Points", count(sum("vectors"))], ["Storage", bytes(sum("storage_used_bytes"))]]),
+      tiles([["Tenants", count(tenants.length)], ["Suspended", count(suspended)], ["Points", count(sum("vectors"))], ["Storage", bytes(sum("storage_used_bytes"))],
+        ["In bucket", bytes(sum("offloaded_bytes"))]]),
       card("By usage", list, controls),
     ];
   }

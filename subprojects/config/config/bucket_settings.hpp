@@ -1,5 +1,5 @@
 #pragma once
-// `backup.s3`: a bucket of any S3-compatible service that keeps copies of backups. Pure.
+// `backup.s3` or `offload.s3`: a bucket of any S3-compatible service. Pure.
 #include <cstddef>
 #include <string>
 
@@ -16,7 +16,8 @@ struct bucket_settings {
   std::string credentials_file, profile;  ///< a file replaces `credentials`, and is read for each request
   bool path_style = true;  ///< the bucket is in the path, else in the host's name
   std::size_t part_bytes = 0;
+  std::string section = "backup.s3";  ///< of the configuration
 };
-bucket_settings bucket_settings_of(const config& loaded);
+bucket_settings bucket_settings_of(const config& loaded, const std::string& section = "backup.s3");
 
 }  // namespace waggle

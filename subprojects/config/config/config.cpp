@@ -437,15 +437,15 @@ settings config::settings() const {
   return s;
 }
 
-bucket_settings bucket_settings_of(const config& loaded) {
+bucket_settings bucket_settings_of(const config& loaded, const std::string& s3) {
   // A session token is valid only with the key that it was issued for.
-  const bool foreign_token = loaded.origin("backup.s3.session_token").place == "AWS_SESSION_TOKEN" &&
-                             loaded.origin("backup.s3.access_key_id").place != "AWS_ACCESS_KEY_ID";
-  s3_credentials credentials{loaded.text("backup.s3.access_key_id"), loaded.text("backup.s3.secret_access_key"),
-                             foreign_token ? "" : loaded.text("backup.s3.session_token")};
-  return {loaded.text("backup.s3.endpoint"), loaded.text("backup.s3.bucket"), loaded.text("backup.s3.region"), loaded.text("backup.s3.prefix"),
-          std::move(credentials), loaded.text("backup.s3.credentials_file"), loaded.text("backup.s3.profile"), loaded.flag("backup.s3.path_style"),
-          static_cast<std::size_t>(loaded.number("backup.s3.part_mb")) << 20};
+  const bool foreign_token = loaded.origin(s3 + ".session_token").place == "AWS_SESSION_TOKEN" &&
+                             loaded.origin(s3 + ".access_key_id").place != "AWS_ACCESS_KEY_ID";
+  s3_credentials credentials{loaded.text(s3 + ".access_key_id"), loaded.text(s3 + ".secret_access_key"),
+                             foreign_token ? "" : loaded.text(s3 + ".session_token")};
+  return {loaded.text(s3 + ".endpoint"), loaded.text(s3 + ".bucket"), loaded.text(s3 + ".region"), loaded.text(s3 + ".prefix"),
+          std::move(credentials), loaded.text(s3 + ".credentials_file"), loaded.text(s3 + ".profile"), loaded.flag(s3 + ".path_style"),
+          static_cast<std::size_t>(loaded.number(s3 + ".part_mb")) << 20, s3};
 }
 
 cluster_backup_settings cluster_backups_of(const config& from) {

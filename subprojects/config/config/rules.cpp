@@ -40,7 +40,8 @@ class rule_checker {
     check_proxy_protocol();
     check_mcp();
     check_audit();
-    check_bucket();
+    check_bucket("backup.s3");
+    check_offload();
     check_encryption();
   }
 
@@ -366,30 +367,37 @@ class rule_checker {
     check_own("audit.signing_key_file");
   }
 
-  /// Backups have tenants' data in them.
-  void check_bucket() {
-    const auto& url = c_.text("backup.s3.endpoint");
-    const auto& bucket = c_.text("backup.s3.bucket");
+  /// Objects have tenants' data in them.
+  void check_bucket(const std::string& s3) {
+    const auto& url = c_.text(s3 + ".endpoint");
+    const auto& bucket = c_.text(s3 + ".bucket");
     if (url.empty()) {
-      if (!bucket.empty()) refuse("backup.s3.bucket", "needs backup.s3.endpoint");
+      if (!bucket.empty()) refuse(s3 + ".bucket", "needs " + s3 + ".endpoint");
       return;
     }
     const auto only = [](const std::string& text, std::string_view marks) {
       return std::ranges::all_of(text, [marks](unsigned char c) { return std::isalnum(c) || marks.find(static_cast<char>(c)) != marks.npos; });
     };
-    if (!url.starts_with("https://") && !url.starts_with("http://")) refuse("backup.s3.endpoint", "must begin with https:// or http://");
-    if (url.starts_with("http://") && !loopback(host_of(url))) refuse("backup.s3.endpoint", "needs https:// unless it is a loopback address");
-    if (bucket.empty()) refuse("backup.s3.endpoint", "needs backup.s3.bucket");
-    if (!only(bucket, ".-")) refuse("backup.s3.bucket", "'" + bucket + "' is not the name of a bucket");
-    if (const auto& file = c_.text("backup.s3.credentials_file"); !file.empty()) {
-      if (const auto keys = read_s3_credentials(file, c_.text("backup.s3.profile")); !keys) refuse("backup.s3.credentials_file", keys.error().message);
-    } else if (c_.text("backup.s3.access_key_id").empty() || !c_.get("backup.s3.secret_access_key").set) {
-      refuse("backup.s3.endpoint", "needs backup.s3.access_key_id and backup.s3.secret_access_key, or backup.s3.credentials_file");
+    if (!url.starts_with("https://") && !url.starts_with("http://")) refuse(s3 + ".endpoint", "must begin with https:// or http://");
+    if (url.starts_with("http://") && !loopback(host_of(url))) refuse(s3 + ".endpoint", "needs https:// unless it is a loopback address");
+    if (bucket.empty()) refuse(s3 + ".endpoint", "needs " + s3 + ".bucket");
+    if (!only(bucket, ".-")) refuse(s3 + ".bucket", "'" + bucket + "' is not the name of a bucket");
+    if (const auto& file = c_.text(s3 + ".credentials_file"); !file.empty()) {
+      if (const auto keys = read_s3_credentials(file, c_.text(s3 + ".profile")); !keys) refuse(s3 + ".credentials_file", keys.error().message);
+    } else if (c_.text(s3 + ".access_key_id").empty() || !c_.get(s3 + ".secret_access_key").set) {
+      refuse(s3 + ".endpoint", "needs " + s3 + ".access_key_id and " + s3 + ".secret_access_key, or " + s3 + ".credentials_file");
     }
-    const auto& prefix = c_.text("backup.s3.prefix");
+    const auto& prefix = c_.text(s3 + ".prefix");
     if (!only(prefix, "._-/") || prefix.starts_with('/') || prefix.ends_with('/') || prefix.find("//") != prefix.npos)
-      refuse("backup.s3.prefix", "'" + prefix + "' must be letters, digits, '.', '_', '-', with '/' between them");
-    if (!only(c_.text("backup.s3.region"), "-") || c_.text("backup.s3.region").empty()) refuse("backup.s3.region", "must be a region, as eu-central-1");
+      refuse(s3 + ".prefix", "'" + prefix + "' must be letters, digits, '.', '_', '-', with '/' between them");
+    if (!only(c_.text(s3 + ".region"), "-") || c_.text(s3 + ".region").empty()) refuse(s3 + ".region", "must be a region, as eu-central-1");
+  }
+
+  void check_offload() {
+    check_bucket("offload.s3");
+    const bool has_bucket = !c_.text("offload.s3.endpoint").empty();
+    if (!has_bucket && c_.number("offload.idle_seconds") != 0) refuse("offload.idle_seconds", "needs offload.s3.endpoint");
+    if (has_bucket && !cluster_mode_) refuse("offload.s3.endpoint", "needs multi-tenant mode (cluster.enabled)");
   }
 
   const config& c_;

@@ -1,0 +1,226 @@
+#include "actors/offload/offloader.hpp"
+
+#include "actors/data/disk_mode.hpp"
+#include "actors/offload/fetched_collection.hpp"
+#include "actors/offload/object_transfer.hpp"
+#include "base/crypto.hpp"
+#include "storage/offload/object_plan.hpp"
+#include "storage/segment/segment.hpp"
+
+namespace waggle {
+namespace {
+constexpr std::int64_t offload_call_us = std::int64_t{1000} * limits::ask_deadline_ms_max;
+
+object_id new_object_id() {
+  object_id id;
+  std::ranges::copy(random_bytes(id.bytes.size()), id.bytes.begin());
+  return id;
+}
+}  // namespace
+
+struct offloader::object_content {
+  /// Adds a shard as the snapshot has it. A file that does not open is left out, and its points become keys.
+  result<void> add_shard(const node_services& node, const kv_snapshot* at, const shard_config& config,
+                         object_index& to, std::uint64_t& room, const std::atomic<bool>& stop) {
+    const auto& key = config.key;
+    auto stored = read_stored_shard(node.kv, tenant_keyspace::of_verified_owner(key.owner), key, at);
+    if (!stored) return stored.error();
+    auto& shard = to.shards.emplace_back();
+    shard.last_seq = stored->counters.last_seq;
+    std::ranges::sort(stored->segments, {}, &segment_ref::range);
+    shard_files open;
+    for (const auto& ref : stored->segments) {
+      const auto path = (shard_directory(node, key) / ref.file).string();
+      auto reader = file_reader::open(path);
+      auto file = open_segment(path, key, config.measure, config.dimension, config.vectors_as, config.spaces,
+                               config.blocks);
+      if (!reader || !file || (*file)->header().range != ref.range) continue;
+      if (!shard.files.empty() && ref.range.first <= shard.files.back().ref.range.last) continue;
+      shard.files.push_back({ref, reader->size()});
+      files.push_back(std::move(*reader));
+      open.push_back(std::move(*file));
+    }
+    return index_shard(node.kv, at, key, open, to, room, stop);
+  }
+
+  result<std::string> read(std::uint64_t offset, std::size_t length) const {
+    std::string out = offset < index.size() ? index.substr(offset, length) : std::string();
+    offset -= std::min<std::uint64_t>(offset, index.size());
+    for (const auto& file : files) {
+      if (offset < file.size() && out.size() < length) {
+        const auto part = file.read(offset, std::min<std::uint64_t>(length - out.size(), file.size() - offset));
+        if (!part) return part;
+        out += *part;
+      }
+      offset -= std::min(offset, file.size());
+    }
+    return out;
+  }
+
+  std::string index;
+  std::vector<file_reader> files;  ///< open, so that a merge cannot take them away
+  std::uint64_t bytes = 0;
+  memory_charge charge;
+};
+
+std::shared_ptr<shared_outcome<bool>> offloader::start(const tenant_id& owner, std::int64_t expiry_margin_ms) {
+  const std::lock_guard guard(lock_);
+  auto& running = running_[owner];
+  if (!running) {
+    running = std::make_shared<shared_outcome<bool>>();
+    with_.tasks.spawn(run(owner, expiry_margin_ms));
+  }
+  return running;
+}
+
+bool offloader::is_running(const tenant_id& owner) {
+  const std::lock_guard guard(lock_);
+  return running_.contains(owner);
+}
+
+std::size_t offloader::running() {
+  const std::lock_guard guard(lock_);
+  return running_.size();
+}
+
+boost::asio::awaitable<void> offloader::run(tenant_id owner, std::int64_t expiry_margin_ms) {
+  result<bool> outcome = false;
+  try {
+    outcome = co_await offload_all(owner, expiry_margin_ms);
+  } catch (const std::exception& thrown) {
+    outcome = failure::internal(thrown.what());
+  }
+  std::unique_lock guard(lock_);
+  const auto waiters = running_.extract(owner);
+  guard.unlock();
+  waiters.mapped()->set(std::move(outcome));
+  ended.notify();
+}
+
+offload_reply<bool> offloader::offload_all(tenant_id owner, std::int64_t expiry_margin_ms) {
+  const auto who = co_await grants_.grant(owner);
+  if (!who) co_return who.error();
+  auto survey = [&] { return survey_tiers(with_.node, owner, expiry_margin_ms); };
+  const auto tiers = co_await run_in(with_.node.rt, work_class::maintenance, owner, survey);
+  if (!tiers) co_return tiers.error();
+  result<bool> outcome = false;
+  for (const auto& one : *tiers) {
+    if (!one.can_be_offloaded()) {
+      if (outcome && !one.record.offloaded() && one.counters.points != 0) outcome = true;
+      continue;
+    }
+    const auto done = co_await offload(*who, one);
+    with_.note("offload", owner, done);
+    if (done || done.error().code == ec::collection_not_found) continue;
+    if (outcome) outcome = done.error();
+    if (done.error().code == ec::not_ready || with_.stopping) break;  // the others would fail in the same way
+  }
+  co_return outcome;
+}
+
+offload_reply<void> offloader::offload(tenant_context who, const collection_tier& which) {
+  // More than this is cheaper to search as a segment. After a seal, parent counts and deletes may need more.
+  constexpr std::uint64_t unsealed_bytes_max = 16U << 20;
+  const auto owner = who.tenant();
+  result<object_content> content = failure(ec::payload_too_large);
+  if (!which.awaits_build) content = co_await gather(which, unsealed_bytes_max);
+  if (!content && content.error().code == ec::payload_too_large) {
+    const auto sealed = co_await seal(who, which.record.config.name);
+    if (!sealed) co_return sealed;
+    content = co_await gather(which, std::max(unsealed_bytes_max, with_.node.memory->limit() / 8));
+  }
+  if (!content && content.error().code == ec::payload_too_large)
+    co_return with_.node.memory->refuse("the index of an offloaded collection");
+  if (!content) co_return content.error();
+  offload_op begin{offload_op::step::begin_upload, new_object_id(), which.record.id};
+  const auto id = begin.object;
+  auto done = co_await with_.enter(owner, std::move(begin));
+  if (!done) co_return done;
+  auto object = co_await upload(which, id, std::move(*content));
+  if (object)
+    done = co_await commit(who, which.record, std::move(*object));
+  else
+    done = object.error();
+  // It is refused if the commit has happened after all.
+  if (!done) static_cast<void>(co_await with_.enter(owner, offload_op::step::abandon, id));
+  co_return done;
+}
+
+offload_reply<void> offloader::seal(tenant_context who, std::string name) {
+  while (!with_.stopping && with_.leads(who.tenant())) {
+    call_context scope(who, with_.node.time.steady_us() + offload_call_us);
+    const auto sealed = co_await db_.flush(scope, name);
+    if (!sealed) co_return sealed.error();
+    if (*sealed) co_return result<void>();
+  }
+  co_return failure(ec::shutting_down);
+}
+
+offload_reply<offloader::object_content> offloader::gather(const collection_tier& which, std::uint64_t room) {
+  auto& node = with_.node;
+  const auto& record = which.record;
+  auto estimate = [&] { return estimate_load(node, record, which.counters); };
+  const auto file_heap = co_await run_blocking(node.rt, record.owner, estimate);
+  if (!file_heap) co_return file_heap.error();
+  auto charge = co_await reserve_memory(with_, *file_heap + 2 * std::min(room, which.counters.bytes));
+  if (!charge) co_return charge.error();
+  object_content content;
+  auto fill = [&]() -> result<void> {
+    const auto at = node.kv.snapshot(record.owner);
+    if (!at) return failure(ec::tenant_unavailable);
+    object_index index;
+    index.measure = record.config.measure;
+    index.dimension = record.config.dimension;
+    index.stored_as = record.config.vectors.default_stored_as;
+    for (std::uint32_t s = 0; s < record.config.shard_count; ++s) {
+      const auto config = config_for_files(node, record, which.counters, shard_id(s));
+      if (auto added = content.add_shard(node, at.get(), config, index, room, with_.stopping); !added) return added;
+    }
+    content.index = encode_object_index(index);
+    content.bytes = content.index.size() + index.file_bytes();
+    return {};
+  };
+  const auto filled = co_await run_in(node.rt, work_class::backup, record.owner, fill);
+  if (!filled) co_return filled.error();
+  charge->resize(content.index.size());
+  content.charge = std::move(*charge);
+  co_return std::move(content);
+}
+
+offload_reply<object_descriptor> offloader::upload(const collection_tier& which, object_id id, object_content content) {
+  object_store::source plaintext = [&content](std::uint64_t offset, std::size_t length) {
+    return content.read(offset, length);
+  };
+  auto object =
+      co_await upload_object(with_, which.record.owner, id, content.index.size(), content.bytes, std::move(plaintext));
+  content = {};
+  co_return object;
+}
+
+offload_reply<void> offloader::commit(tenant_context who, const collection_record& record, object_descriptor object) {
+  const auto owner = who.tenant();
+  auto& node = with_.node;
+  // It will be the only copy, so it is read as a later request would read it.
+  auto fetched = co_await fetched_collection::fetch(with_, owner, record.id, object);
+  if (!fetched) co_return fetched.error();
+  auto verify = [&]() -> result<void> {
+    if (auto searchable = (*fetched)->load(record); !searchable) return searchable.error();
+    if (auto sound = (*fetched)->verify_files(with_.stopping); !sound) return sound;
+    return (*fetched)->keys().compare(node.kv, with_.stopping);
+  };
+  auto done = co_await run_in(node.rt, work_class::backup, owner, verify);
+  if (!done) co_return done;
+  offload_op op{offload_op::step::commit, object.id, {}, (*fetched)->keys().index().last_seqs(),
+                encode_descriptor(object)};
+  fetched->reset();
+  // A write that arrives now waits, and onloads the collection. Behind the commit in the log, it would be refused.
+  call_context scope(who, node.time.steady_us() + offload_call_us);
+  const auto is_quiet = co_await db_.hold(scope, record.config.name, limits::ask_deadline_ms_max);
+  if (!is_quiet) co_return is_quiet.error();
+  done = failure(ec::conflict, "The collection was changed while it was uploaded");
+  if (*is_quiet) done = co_await with_.enter(owner, std::move(op));
+  if (!done) static_cast<void>(co_await db_.hold(scope, record.config.name, 0));
+  co_return done;
+}
+
+}  // namespace waggle

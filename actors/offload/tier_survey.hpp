@@ -1,0 +1,26 @@
+#pragma once
+// Which of a tenant's collections are in the bucket, and why the others cannot be. Blocking; any thread.
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "actors/protocol/services.hpp"
+
+namespace waggle {
+
+struct collection_tier {
+  bool can_be_offloaded() const { return !record.offloaded() && stays_because.empty(); }
+
+  collection_record record;
+  shard_counters counters;
+  std::uint64_t object_bytes = 0;
+  std::int64_t next_expiry_ms = 0;  ///< 0: no point expires
+  bool awaits_build = false;
+  std::string stays_because;  ///< of an offloaded one: what has stayed on disk
+};
+
+/// A collection stays if a point of it expires within `expiry_margin_ms`, because that would onload it again.
+result<std::vector<collection_tier>> survey_tiers(const node_services& node, const tenant_id& owner,
+                                                  std::int64_t expiry_margin_ms);
+
+}  // namespace waggle

@@ -16,8 +16,9 @@ class offload_access {
  public:
   virtual ~offload_access() = default;
   /// A reader of the fetched object, and starts the onload. Null: the collection is no longer offloaded.
-  virtual boost::asio::awaitable<result<std::shared_ptr<const collection_reader>>> open(
-      call_context& scope, const collection_record& record, bool views) = 0;
+  virtual boost::asio::awaitable<result<std::shared_ptr<const collection_reader>>> open(call_context& scope,
+                                                                                        const collection_record& record,
+                                                                                        bool views) = 0;
   /// Returns when the points are back in the store.
   virtual boost::asio::awaitable<result<void>> onload(call_context& scope, const collection_record& record) = 0;
 };

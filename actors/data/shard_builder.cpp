@@ -8,6 +8,7 @@
 #include "base/log.hpp"
 #include "storage/index/spare_cores.hpp"
 #include "storage/seal/guard.hpp"
+#include "storage/segment/segment_writer.hpp"
 
 namespace waggle {
 
@@ -34,12 +35,12 @@ void shard_builder::fit_to_budget(shard_config& config) const {
 std::uint64_t shard_builder::working_bytes(const shard_core& core, const build_job& job) const {
   constexpr std::uint64_t payload_index_bytes_per_row = 128;
   if (job.kind() == job_kind::index) return job.rows() * payload_index_bytes_per_row;
-  // An encrypted file is written and read in memory, payloads included.
-  const auto floats = std::min(core.live_bytes(), core.live_rows() * sizeof(float) * core.config().dimension);
-  const std::uint64_t held = core.config().blocks ? core.live_bytes() - floats : core.memory().payload;
-  const std::uint64_t payloads = encrypted_ ? held : 0;
-  const auto share =
-      std::min<std::uint64_t>(payloads, payloads / std::max<std::uint64_t>(core.live_rows(), 1) * job.rows());
+  // An encrypted file that is not paged is read into memory, payloads included.
+  const bool paged = writes_paged_files(core.config());
+  const std::uint64_t payloads = encrypted_ && !paged ? core.memory().payload : 0;
+  auto share = std::min<std::uint64_t>(payloads, payloads / std::max<std::uint64_t>(core.live_rows(), 1) * job.rows());
+  if (encrypted_ && paged)
+    share = build_cache_bytes(core.live_bytes() / std::max<std::uint64_t>(core.live_rows(), 1) * job.rows());
   // A helper marks the rows that it has visited, and packs up to 1,024 centroids.
   const std::uint64_t centroids = std::min<std::uint64_t>(job.rows() / 64, 1024);
   const std::uint64_t per_helper = job.rows() + centroids * sizeof(float) * core.config().dimension;

@@ -101,13 +101,13 @@ std::uint64_t added_row_bytes(const std::vector<operation>& ops, std::uint64_t d
 std::uint64_t build_bytes_per_row(const shard_config& config, bool encrypted) {
   // The bottom layer has 2m links a row, and the builder has scratch space beside them.
   const std::uint64_t graph = 3 * sizeof(std::uint32_t) * config.hnsw.m;
-  const std::uint64_t floats = encrypted ? sizeof(float) * config.dimension : 0;
+  const std::uint64_t float_bytes = encrypted && !writes_paged_files(config) ? sizeof(float) : 0;
   const auto codes = config.vectors_as == encoding::none ? encoding::none : encoding::sq8;
-  auto bytes = graph + code_bytes_per_row(codes, config.dimension) + floats;
+  auto bytes = graph + code_bytes_per_row(codes, config.dimension) + float_bytes * config.dimension;
   constexpr std::uint64_t row_of_space = 48;
   for (const auto& space : config.spaces) {
     const std::uint64_t dimension = space.layout.dimension;
-    bytes += row_of_space + code_bytes_per_row(encoding::none, dimension) + (encrypted ? sizeof(float) * dimension : 0);
+    bytes += row_of_space + code_bytes_per_row(encoding::none, dimension) + float_bytes * dimension;
   }
   return bytes;
 }

@@ -51,6 +51,7 @@ result<sharing_outcome> share_vectors(kv_store& kv, const tenant_keyspace& keys,
     std::error_code missing;
     const auto size = std::filesystem::file_size(directory / ref.file, missing);
     if (!shares || missing || is_spill(ref.file) || size < file_bytes_min) continue;
+    if (!value_sharing::can_be_shared(directory / ref.file)) continue;
     out.files.push_back(directory / ref.file);
     file_bytes += size;
   }

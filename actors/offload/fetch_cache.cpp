@@ -1,6 +1,7 @@
 #include "actors/offload/fetch_cache.hpp"
 
 #include "actors/runtime/background_thread.hpp"
+#include "actors/runtime/jobs.hpp"
 
 namespace waggle {
 namespace {
@@ -52,8 +53,13 @@ boost::asio::awaitable<void> fetch_cache::run(key of, collection_id collection, 
     outcome = failure::internal(thrown.what());
   }
   with_.note("fetch", of.first, outcome ? result<void>() : outcome.error());
+  if (const auto in_place = outcome ? find_in_place(of) : nullptr) {
+    auto switch_over = [&] { in_place->read_from(**outcome); };
+    static_cast<void>(co_await run_blocking(with_.node.rt, of.first, switch_over));
+  }
   std::unique_lock guard(lock_);
   if (outcome) {
+    in_place_.erase(of);
     seconds_.observe(static_cast<double>(with_.node.time.steady_us() - began_us) / 1e6);
     present_[of] = *outcome;
     note_use(of, *outcome);
@@ -71,11 +77,60 @@ offload_reply<fetch_cache::fetched> fetch_cache::get(tenant_id owner, collection
   co_return std::move(*outcome);
 }
 
+fetch_cache::fetched fetch_cache::find_in_place(const key& of) {
+  const std::lock_guard guard(lock_);
+  const auto known = in_place_.find(of);
+  const auto outcome = known == in_place_.end() ? std::nullopt : known->second.outcome->peek();
+  return outcome && *outcome && !(**outcome)->is_damaged() ? **outcome : nullptr;
+}
+
+boost::asio::awaitable<void> fetch_cache::run_in_place(key of, collection_id collection, object_descriptor object,
+                                                       std::shared_ptr<download> waiters) {
+  result<fetched> outcome = failure(ec::internal_error);
+  try {
+    outcome = co_await fetched_collection::open_in_place(with_, of.first, collection, std::move(object));
+  } catch (const std::exception& thrown) {
+    outcome = failure::internal(thrown.what());
+  }
+  with_.note("open", of.first, outcome ? result<void>() : outcome.error());
+  waiters->set(std::move(outcome));
+}
+
+boost::asio::awaitable<fetch_cache::fetched> fetch_cache::get_in_place(tenant_id owner, collection_id collection,
+                                                                       object_descriptor object, wait_time patience) {
+  // Each of them may keep a thread waiting for the bucket.
+  constexpr std::size_t readers_max = 4;
+  const key of{owner, object.id};
+  if (object.bytes - object.index_bytes < in_place_bytes_min || !with_.node.blocks) co_return nullptr;
+  if (find(owner, collection, object, false)) co_return nullptr;
+  std::shared_ptr<download> running;
+  {
+    const std::lock_guard guard(lock_);
+    auto& known = in_place_[of];
+    if (!known.outcome) {
+      known = {std::make_shared<download>(), with_.node.time.steady_us()};
+      with_.tasks.spawn(run_in_place(of, collection, object, known.outcome));
+    }
+    running = known.outcome;
+  }
+  static_cast<void>(co_await running->wait(patience));
+  const auto opened = find_in_place(of);
+  if (!opened) co_return nullptr;
+  const bool has_place = (*in_place_readers_)++ < readers_max;
+  fetched held(opened.get(), [opened, readers = in_place_readers_](const fetched_collection*) { --*readers; });
+  if (!has_place) held.reset();
+  co_return held;
+}
+
 result<std::shared_ptr<const offloaded_keys>> fetch_cache::open(const tenant_id& owner, collection_id collection,
                                                                 const object_descriptor& object) {
   constexpr std::chrono::milliseconds stop_check(100);
   const auto running = find(owner, collection, object, is_background_thread);
-  if (!running) return still_fetching();
+  if (!running) {
+    const auto in_place = find_in_place({owner, object.id});
+    if (!in_place) return still_fetching();
+    return std::shared_ptr<const offloaded_keys>(in_place, &in_place->keys());
+  }
   while (!with_.stopping && !with_.node.rt.stopping()) {
     const auto outcome = running->block(stop_check);
     if (!outcome) continue;
@@ -103,6 +158,7 @@ void fetch_cache::evict(const tenant_id& owner, const object_id& object) {
   const key of{owner, object};
   const std::lock_guard guard(lock_);
   present_.erase(of);
+  in_place_.erase(of);
   std::erase_if(recent_, [&of](const recent& one) { return one.of == of; });
 }
 
@@ -113,6 +169,10 @@ void fetch_cache::evict_idle() {
   const std::lock_guard guard(lock_);
   std::erase_if(recent_, [before_us](const recent& one) { return one.used_us < before_us; });
   std::erase_if(present_, [](const auto& one) { return one.second.expired(); });
+  std::erase_if(in_place_, [&](const auto& one) {
+    const auto outcome = one.second.outcome->peek();
+    return outcome && (!*outcome || (one.second.since_us < before_us && !running_.contains(one.first)));
+  });
 }
 
 }  // namespace waggle

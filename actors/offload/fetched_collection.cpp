@@ -24,11 +24,6 @@ const std::string& process_mark() {
   static const auto mark = new_uuid_v4() + "-";
   return mark;
 }
-
-std::string new_directory_name() {
-  static std::atomic<std::uint64_t> made = 0;
-  return process_mark() + std::to_string(made++);
-}
 }  // namespace
 
 shard_config config_for_files(const node_services& node, const collection_record& of, const shard_counters& held,
@@ -39,6 +34,7 @@ shard_config config_for_files(const node_services& node, const collection_record
   config.dimension = of.config.dimension;
   config.hnsw = of.config.hnsw;
   config.analysis = of.schema()->analysis();
+  config.indexes = of.schema()->declared_indexes();
   disk_mode mode(node);
   mode.note_size(of, held.points / of.config.shard_count, held.bytes / of.config.shard_count);
   mode.apply(of, config);
@@ -81,6 +77,11 @@ offload_reply<std::shared_ptr<fetched_collection>> fetched_collection::fetch(off
   co_return fetched;
 }
 
+std::filesystem::path fetched_collection::new_directory(const node_services& node, const tenant_id& owner) {
+  static std::atomic<std::uint64_t> made = 0;
+  return root(node.data_dir / to_string(owner)) / (process_mark() + std::to_string(made++));
+}
+
 bool fetched_collection::is_left_over(const std::filesystem::path& directory) {
   return !directory.filename().string().starts_with(process_mark());
 }
@@ -90,7 +91,7 @@ fetched_collection::fetched_collection(node_services& node, const tenant_id& own
     : node_(node),
       owner_(owner),
       collection_(collection),
-      directory_(root(node.data_dir / to_string(owner)) / new_directory_name()),
+      directory_(new_directory(node, owner)),
       index_bytes_(index_bytes) {}
 
 fetched_collection::~fetched_collection() {
@@ -110,7 +111,8 @@ result<void> fetched_collection::inspect() {
   if (!*stored) {
     const auto account = known_account(store, owner_);
     if (!account) return account.error();
-    const bool was_erased = !*account || (!(*account)->now.has_data() && std::ranges::all_of((*account)->objects, &bucket_object::is_garbage));
+    const bool was_erased = !*account || (!(*account)->now.has_data() &&
+                                          std::ranges::all_of((*account)->objects, &bucket_object::is_garbage));
     return was_erased ? failure(ec::collection_not_found) : result<void>();
   }
   auto record = decode_collection(**stored);

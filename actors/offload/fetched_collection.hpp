@@ -1,6 +1,6 @@
 #pragma once
-// An offloaded collection's object on this node's disk, open for reads and searches. Its files are deleted with it.
-// Any thread.
+// An offloaded collection's object, open for reads and searches: on this node's disk, where its files are deleted with
+// it, or in place. Any thread.
 #include <filesystem>
 #include <memory>
 #include <mutex>
@@ -13,6 +13,10 @@
 namespace waggle {
 
 class durable_file;
+class remote_file;
+
+/// A smaller object arrives as a whole about as soon as its indexes would.
+inline constexpr std::uint64_t in_place_bytes_min = std::uint64_t{16} << 20;
 
 /// How a shard of so many points would open its files now.
 shard_config config_for_files(const node_services& node, const collection_record& of, const shard_counters& held,
@@ -26,11 +30,17 @@ class fetched_collection {
 
   static offload_reply<std::shared_ptr<fetched_collection>> fetch(offload_context& with, tenant_id owner,
                                                                   collection_id collection, object_descriptor object);
+  /// Downloads only the indexes. Its segments read their blocks from the bucket. CONFLICT if they cannot be paged.
+  static offload_reply<std::shared_ptr<fetched_collection>> open_in_place(offload_context& with, tenant_id owner,
+                                                                          collection_id collection,
+                                                                          object_descriptor object);
   /// Below it lie the files of all of a tenant's fetched collections.
   static std::filesystem::path root(const std::filesystem::path& tenant_directory) {
     return tenant_directory / "fetched";
   }
 
+  /// A name below it.
+  static std::filesystem::path new_directory(const node_services& node, const tenant_id& owner);
   /// Whether a directory below it belongs to an earlier process.
   static bool is_left_over(const std::filesystem::path& directory);
 
@@ -49,6 +59,8 @@ class fetched_collection {
   result<void> verify_files(const std::atomic<bool>& stop) const;
   /// Makes its files the segments of the collection's shards, so that nothing is built again after the onload.
   result<void> install() const;
+  /// For one that is open in place: it needs the bucket no longer.
+  void read_from(const fetched_collection& whole) const;
 
  private:
   result<void> inspect();
@@ -56,6 +68,7 @@ class fetched_collection {
   /// Commits the file that is complete, and starts the next.
   result<void> next_file();
   result<void> open_files();
+  result<void> open_remote_files(std::vector<std::string> extents);
   std::filesystem::path directory_of(std::size_t shard) const { return directory_ / std::to_string(shard); }
 
   node_services& node_;
@@ -75,6 +88,7 @@ class fetched_collection {
 
   std::optional<object_reader> keys_;
   shard_files files_;
+  std::vector<std::shared_ptr<remote_file>> remote_files_;  ///< in the same order; none after a fetch
   std::mutex load_lock_;
   std::vector<shard_core> cores_;
   std::vector<std::shared_ptr<view_cell>> cells_;

@@ -65,7 +65,13 @@ offload_reply<std::shared_ptr<const collection_reader>> offload_service::open(ca
     co_await sleep_for(catalog_lag);
     co_return nullptr;
   }
-  const auto fetched = co_await cache_.get(record.owner, record.id, *tier->object, patience_of(scope));
+  result<fetch_cache::fetched> fetched = fetch_cache::fetched();
+  if (views) fetched = co_await cache_.get_in_place(record.owner, record.id, *tier->object, patience_of(scope));
+  const bool is_in_place = *fetched != nullptr;
+  if (is_in_place)
+    with_.tasks.spawn(fetch_later(record.owner, record.id, *tier->object));
+  else
+    fetched = co_await cache_.get(record.owner, record.id, *tier->object, patience_of(scope));
   if (!fetched) {
     const auto now = co_await with_.tier_of(record.owner, record.id);
     if (now && now->changes != record.tier_changes) co_return nullptr;
@@ -77,10 +83,21 @@ offload_reply<std::shared_ptr<const collection_reader>> offload_service::open(ca
     cells = co_await run_in(node.rt, work_class::bulk, record.owner, load);
     if (!cells) co_return retryable(cells.error());
   }
-  if (with_.leads(record.owner)) onloads_.start(record.owner, record.id);
+  if (!is_in_place && with_.leads(record.owner)) onloads_.start(record.owner, record.id);
   collection_reader reader(std::make_shared<const collection_record>(record), node.kv, node.time, std::move(*cells));
   const auto both = std::make_shared<const fetched_reader>(fetched_reader{*fetched, std::move(reader)});
   co_return std::shared_ptr<const collection_reader>(both, &both->reader);
+}
+
+task_group::task offload_service::fetch_later(tenant_id owner, collection_id collection, object_descriptor object) {
+  constexpr std::chrono::seconds head_start(1);  // of the search, whose requests the download would delay
+  if (const bool goes_on = co_await with_.tasks.sleep(head_start); !goes_on) co_return;
+  const auto tier = co_await with_.tier_of(owner, collection);
+  if (!tier || tier->object != object) co_return;
+  if (with_.leads(owner))
+    onloads_.start(owner, collection);
+  else
+    static_cast<void>(co_await cache_.get(owner, collection, std::move(object), wait_time(0)));
 }
 
 offload_reply<void> offload_service::onload(call_context& scope, const collection_record& record) {
@@ -96,6 +113,8 @@ offload_reply<bool> offload_service::offload_tenant(tenant_id owner, wait_time p
   if (!with_.node.all_speak(format_gate::release_0_3)) co_return format_gate::not_finalized("Offloading");
   const auto running = offloads_.start(owner, 0);
   const auto outcome = co_await running->wait(patience);
+  // The group's new leader has abandoned the upload. It gets the next call, and begins again.
+  if (outcome && !*outcome && outcome->error().message == collection_offloaded) co_return false;
   if (outcome && !*outcome) co_return outcome->error();
   co_return outcome.has_value();
 }

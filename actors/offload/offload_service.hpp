@@ -39,6 +39,8 @@ class offload_service final : public offload_access {
   offload_reply<void> delete_garbage(tenant_id owner) { return sweeper_.delete_garbage(owner); }
 
  private:
+  task_group::task fetch_later(tenant_id owner, collection_id collection, object_descriptor object);
+
   offload_context with_;
   fetch_cache cache_;
   offloader offloads_;

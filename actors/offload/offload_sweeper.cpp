@@ -15,7 +15,8 @@ constexpr std::int64_t abandoned_grace_ms = 3'600'000;
 offload_sweeper::offload_sweeper(parts given, metric_registry& metrics)
     : parts_(std::move(given)),
       with_(parts_.with),
-      tenants_(metrics.gauge("waggle_offloaded_tenants", "Tenants that this node leads with a collection in the bucket")),
+      tenants_(
+          metrics.gauge("waggle_offloaded_tenants", "Tenants that this node leads with a collection in the bucket")),
       blocked_(metrics.gauge("waggle_offload_blocked_tenants",
                              "Idle tenants that this node leads with a collection that cannot be offloaded")),
       garbage_(metrics.gauge("waggle_offload_garbage_objects", "Objects in the bucket that wait to be deleted")),

@@ -5,6 +5,8 @@
 #include "actors/offload/object_transfer.hpp"
 #include "base/crypto.hpp"
 #include "storage/offload/object_plan.hpp"
+#include "storage/schema/collection_schema.hpp"
+#include "storage/segment/paged_copy.hpp"
 #include "storage/segment/segment.hpp"
 
 namespace waggle {
@@ -16,12 +18,27 @@ object_id new_object_id() {
   std::ranges::copy(random_bytes(id.bytes.size()), id.bytes.begin());
   return id;
 }
+
+/// It has no name, and goes with its reader.
+result<file_reader> copy_with_trailer(const node_services& node, const segment& file, const shard_config& config,
+                                      const std::atomic<bool>& stop) {
+  const auto directory = fetched_collection::new_directory(node, config.key.owner);
+  const auto path = (directory / "paged").string();
+  std::error_code ignored;
+  // A tenant's directory is not brought back.
+  for (const auto& one : {directory.parent_path(), directory}) std::filesystem::create_directory(one, ignored);
+  const auto written = write_paged_copy(file, path, config.indexes, stop);
+  auto reader = written ? file_reader::open(path) : written.error();
+  std::filesystem::remove_all(directory, ignored);
+  std::filesystem::remove(directory.parent_path(), ignored);
+  return reader;
+}
 }  // namespace
 
 struct offloader::object_content {
   /// Adds a shard as the snapshot has it. A file that does not open is left out, and its points become keys.
-  result<void> add_shard(const node_services& node, const kv_snapshot* at, const shard_config& config,
-                         object_index& to, std::uint64_t& room, const std::atomic<bool>& stop) {
+  result<void> add_shard(const node_services& node, const kv_snapshot* at, const shard_config& config, object_index& to,
+                         std::uint64_t& room, const std::atomic<bool>& stop) {
     const auto& key = config.key;
     auto stored = read_stored_shard(node.kv, tenant_keyspace::of_verified_owner(key.owner), key, at);
     if (!stored) return stored.error();
@@ -32,12 +49,17 @@ struct offloader::object_content {
     for (const auto& ref : stored->segments) {
       const auto path = (shard_directory(node, key) / ref.file).string();
       auto reader = file_reader::open(path);
-      auto file = open_segment(path, key, config.measure, config.dimension, config.vectors_as, config.spaces,
-                               config.blocks);
+      auto file =
+          open_segment(path, key, config.measure, config.dimension, config.vectors_as, config.spaces, config.blocks);
       if (!reader || !file || (*file)->header().range != ref.range) continue;
       if (!shard.files.empty() && ref.range.first <= shard.files.back().ref.range.last) continue;
-      shard.files.push_back({ref, reader->size()});
-      files.push_back(std::move(*reader));
+      auto copy = is_paged && !(*file)->header().has_trailer ? copy_with_trailer(node, **file, config, stop)
+                                                             : std::move(reader);
+      auto& sent = copy ? *copy : *reader;
+      auto opening = is_paged ? extents_read_by_opening(sent) : std::vector<file_extent>();
+      if (!opening) return opening.error();
+      shard.files.push_back({ref, sent.size(), std::move(*opening)});
+      files.push_back(std::move(sent));
       open.push_back(std::move(*file));
     }
     return index_shard(node.kv, at, key, open, to, room, stop);
@@ -57,6 +79,7 @@ struct offloader::object_content {
     return out;
   }
 
+  bool is_paged = false;  ///< its files are to be searched in place
   std::string index;
   std::vector<file_reader> files;  ///< open, so that a merge cannot take them away
   std::uint64_t bytes = 0;
@@ -120,7 +143,7 @@ offload_reply<bool> offloader::offload_all(tenant_id owner, std::int64_t expiry_
 
 offload_reply<void> offloader::offload(tenant_context who, const collection_tier& which) {
   // More than this is cheaper to search as a segment. After a seal, parent counts and deletes may need more.
-  constexpr std::uint64_t unsealed_bytes_max = 16U << 20;
+  const std::uint64_t unsealed_bytes_max = which.counters.bytes < 2 * in_place_bytes_min ? 16U << 20 : 2U << 20;
   const auto owner = who.tenant();
   result<object_content> content = failure(ec::payload_too_large);
   if (!which.awaits_build) content = co_await gather(which, unsealed_bytes_max);
@@ -143,6 +166,8 @@ offload_reply<void> offloader::offload(tenant_context who, const collection_tier
     done = object.error();
   // It is refused if the commit has happened after all.
   if (!done) static_cast<void>(co_await with_.enter(owner, offload_op::step::abandon, id));
+  // Whatever has failed, the new leader's abandoning it may be the cause.
+  if (!done && !with_.leads(owner)) done = failure(ec::conflict, std::string(collection_offloaded));
   co_return done;
 }
 
@@ -165,6 +190,7 @@ offload_reply<offloader::object_content> offloader::gather(const collection_tier
   auto charge = co_await reserve_memory(with_, *file_heap + 2 * std::min(room, which.counters.bytes));
   if (!charge) co_return charge.error();
   object_content content;
+  content.is_paged = which.counters.bytes >= in_place_bytes_min;
   auto fill = [&]() -> result<void> {
     const auto at = node.kv.snapshot(record.owner);
     if (!at) return failure(ec::tenant_unavailable);
@@ -210,8 +236,8 @@ offload_reply<void> offloader::commit(tenant_context who, const collection_recor
   };
   auto done = co_await run_in(node.rt, work_class::backup, owner, verify);
   if (!done) co_return done;
-  offload_op op{offload_op::step::commit, object.id, {}, (*fetched)->keys().index().last_seqs(),
-                encode_descriptor(object)};
+  offload_op op{
+      offload_op::step::commit, object.id, {}, (*fetched)->keys().index().last_seqs(), encode_descriptor(object)};
   fetched->reset();
   // A write that arrives now waits, and onloads the collection. Behind the commit in the log, it would be refused.
   call_context scope(who, node.time.steady_us() + offload_call_us);

@@ -100,7 +100,8 @@ bool damage_monitor::is_over(const damage_report& report) {
     const auto record = find_damaged_collection(node_.kv, *report.tenant, *report.collection);
     if (!record) return false;
     if (!*record) return true;
-    if (report.kind == damage_kind::lost_vectors) return (*record)->spread || (*record)->offloaded() || !has_lost_points(**record);
+    if (report.kind == damage_kind::lost_vectors)
+      return (*record)->spread || (*record)->offloaded() || !has_lost_points(**record);
   }
   if (report.file.empty() || shard_with_broken_link(report) || !file_stamp(report.file).empty()) return false;
   if (report.kind != damage_kind::store) return report.kind == damage_kind::corrupt_file;

@@ -8,7 +8,6 @@
 #include "base/log.hpp"
 #include "storage/format_gate.hpp"
 #include "storage/kv/value_sharing.hpp"
-#include "storage/seal/guard.hpp"
 
 namespace waggle {
 namespace {
@@ -26,7 +25,7 @@ std::uint64_t bytes_in_directory(const std::filesystem::path& directory) {
 }  // namespace
 
 vector_sharing::vector_sharing(node_services& node, const tenant_grants& grants, bool enabled, std::atomic<bool>& stop)
-    : node_(node), grants_(grants), enabled_(enabled && !guard_of(node.data_dir)), stop_(stop) {}
+    : node_(node), grants_(grants), enabled_(enabled), stop_(stop) {}
 
 std::vector<shard_key> vector_sharing::find_all(bool everything) const {
   auto shards = enabled_ ? find_large_shards(node_.data_dir) : std::vector<shard_key>();

@@ -301,6 +301,24 @@ groups:
           summary: Node {{ $labels.instance }} found a corrupt backup file
           runbook: docs/operations/runbooks.md#backups-fail
 
+      # The series starts at 1, which increase() misses; the second line catches a new series.
+      - alert: WaggleOffloadedTenantsUnavailable
+        expr: >-
+          sum by (cluster, instance) (increase(waggle_offload_operations_total{operation=~"fetch|onload", outcome="error"}[5m]) > 0
+          or (waggle_offload_operations_total{operation=~"fetch|onload", outcome="error"} unless waggle_offload_operations_total offset 5m))
+        labels: {severity: critical}
+        annotations:
+          summary: Node {{ $labels.instance }} cannot bring an offloaded tenant back
+          runbook: docs/operations/runbooks.md#offloading-fails
+
+      - alert: WaggleOffloadingFails
+        expr: sum by (cluster, instance) (increase(waggle_offload_operations_total{operation=~"offload|delete", outcome="error"}[15m])) > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: Node {{ $labels.instance }} cannot store or delete offloaded tenants in S3
+          runbook: docs/operations/runbooks.md#offloading-fails
+
       - alert: WaggleAuditWritesFailing
         expr: increase(waggle_audit_write_failures_total[5m]) > 0
         labels: {severity: critical}

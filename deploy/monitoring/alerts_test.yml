@@ -922,6 +922,54 @@ tests:
         eval_time: 31m
         exp_alerts: []
 
+  - name: WaggleOffloadedTenantsUnavailable fires - the first failed fetch
+    interval: 1m
+    input_series:
+      - series: waggle_offload_operations_total{cluster="c", instance="n1", operation="fetch", outcome="error"}
+        values: _x10 1x5
+    alert_rule_test:
+      - alertname: WaggleOffloadedTenantsUnavailable
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: c, instance: n1}
+            exp_annotations:
+              summary: Node n1 cannot bring an offloaded tenant back
+              runbook: docs/operations/runbooks.md#offloading-fails
+
+  - name: WaggleOffloadedTenantsUnavailable is silent - the failure is old
+    interval: 1m
+    input_series:
+      - series: waggle_offload_operations_total{cluster="c", instance="n1", operation="fetch", outcome="error"}
+        values: 1x20
+    alert_rule_test:
+      - alertname: WaggleOffloadedTenantsUnavailable
+        eval_time: 15m
+        exp_alerts: []
+
+  - name: WaggleOffloadingFails fires - uploads keep failing
+    interval: 1m
+    input_series:
+      - series: waggle_offload_operations_total{cluster="c", instance="n1", operation="offload", outcome="error"}
+        values: 0+1x40
+    alert_rule_test:
+      - alertname: WaggleOffloadingFails
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c, instance: n1}
+            exp_annotations:
+              summary: Node n1 cannot store or delete offloaded tenants in S3
+              runbook: docs/operations/runbooks.md#offloading-fails
+
+  - name: WaggleOffloadingFails is silent - a retry succeeds
+    interval: 1m
+    input_series:
+      - series: waggle_offload_operations_total{cluster="c", instance="n1", operation="offload", outcome="error"}
+        values: 0 1x40
+    alert_rule_test:
+      - alertname: WaggleOffloadingFails
+        eval_time: 35m
+        exp_alerts: []
+
   - name: WaggleBackupCorrupt fires - a file is corrupt
     interval: 1m
     input_series:

@@ -91,7 +91,7 @@ result<void> state_machine::runner::commit_offload(const offload_op& op, bucket_
       tx_.overlay.erase_range(kv_family::points, begin, end);
     }
   }
-  object.object_bytes = descriptor->bytes;
+  object.object_bytes = descriptor->stored_bytes();
   set_state(object, object_state::live);
   return change_tier(record.id, op.descriptor);
 }

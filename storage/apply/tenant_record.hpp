@@ -93,9 +93,9 @@ struct tenant_record {
   std::optional<usage_mark> reporting;  ///< a report that ends here is on its way
   bool expires = false;                 ///< some point of it has, or had, an end
   std::uint64_t backup_bytes = 0;       ///< of `now.bytes`: files of its backups
-  std::uint64_t annexes = 0;      ///< a bit for each group in which it has, or had, a shard of a spread collection
-  holding leased;                 ///< to these shards, and not used yet
-  std::uint64_t graph_stamp = 0;  ///< names the state of its graph; 0: nothing was written
+  std::uint64_t annexes = 0;           ///< a bit for each group in which it has, or had, a shard of a spread collection
+  holding leased;                      ///< to these shards, and not used yet
+  std::uint64_t graph_stamp = 0;       ///< names the state of its graph; 0: nothing was written
   std::vector<bucket_object> objects;  ///< they outlive an erasure, until they are deleted
 };
 std::string encode_tenant(const tenant_record& record);

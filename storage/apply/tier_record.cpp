@@ -7,7 +7,7 @@
 namespace waggle {
 namespace {
 constexpr std::uint8_t tier_version = 1, descriptor_version = 1;
-constexpr std::size_t object_key_bytes = 32, part_hash_bytes = 32;
+constexpr std::size_t object_key_bytes = 32;
 
 failure corrupt_tier(const char* what) {
   failure why(ec::corrupt_data);
@@ -22,8 +22,8 @@ std::string encode_descriptor(const object_descriptor& object) {
   out.fixed(descriptor_version);
   write_object_id(out, object.id);
   out.raw(object.key);
-  for (const auto size : {object.bytes, object.index_bytes, object.part_bytes}) out.varint(size);
-  for (const auto& hash : object.hashes) out.raw(hash);
+  out.varint(object.bytes);
+  out.varint(object.index_bytes);
   return bytes;
 }
 
@@ -33,10 +33,9 @@ result<object_descriptor> decode_descriptor(std::string_view bytes) {
   object_descriptor object;
   object.id = read_object_id(in);
   object.key = in.raw(object_key_bytes);
-  for (auto* size : {&object.bytes, &object.index_bytes, &object.part_bytes}) *size = in.varint();
-  while (in.ok() && in.left() > 0) object.hashes.emplace_back(in.raw(part_hash_bytes));
-  const bool sized = object.part_bytes != 0 && object.index_bytes != 0 && object.index_bytes <= object.bytes;
-  if (!in.done() || !sized || object.hashes.size() != (object.bytes - 1) / object.part_bytes + 1)
+  object.bytes = in.varint();
+  object.index_bytes = in.varint();
+  if (!in.done() || object.index_bytes == 0 || object.index_bytes > object.bytes)
     return corrupt_tier("object descriptor");
   return object;
 }

@@ -18,12 +18,15 @@ inline constexpr std::string_view collection_offloaded = "The collection is bein
 
 /// All that is needed to fetch, decrypt and verify an object.
 struct object_descriptor {
+  /// A page is this much of the plaintext, and its GCM tag.
+  static constexpr std::uint64_t page_bytes = 4096, text_per_page = page_bytes - 16;
+  std::uint64_t pages() const { return (bytes + text_per_page - 1) / text_per_page; }
+  std::uint64_t stored_bytes() const { return bytes + pages() * (page_bytes - text_per_page); }
+
   object_id id;
-  std::string key;  ///< 32 bytes, of this object alone
-  std::uint64_t bytes = 0;
+  std::string key;                ///< 32 bytes, of this object alone
+  std::uint64_t bytes = 0;        ///< of the plaintext
   std::uint64_t index_bytes = 0;  ///< the index comes first
-  std::uint64_t part_bytes = 0;
-  std::vector<std::string> hashes;  ///< SHA-256 of each part's ciphertext
   bool operator==(const object_descriptor&) const = default;
 };
 std::string encode_descriptor(const object_descriptor& object);

@@ -33,11 +33,12 @@ class batch_scanner {
     for (std::size_t first = 0; first < block_.count; first += step) {
       end_slice_if_over();
       const auto rows = std::min(step, block_.count - first);
-      cblas_sgemm(CblasRowMajor, CblasNoTrans, CblasTrans, static_cast<int>(rows), width, depth, 1, block_.row(first),
-                  depth, matrix_.data(), depth, 0, products.data(), width);
+      const float* values = read_rows(first, rows);
+      cblas_sgemm(CblasRowMajor, CblasNoTrans, CblasTrans, static_cast<int>(rows), width, depth, 1, values, depth,
+                  matrix_.data(), depth, 0, products.data(), width);
       for (std::size_t i = 0; i < rows; ++i) {
         const auto row = static_cast<std::uint32_t>(first + i);
-        if (!skipped(row)) offer(row, &products[i * queries_.size()]);
+        if (!skipped(row)) offer(row, values + i * block_.dimension, &products[i * queries_.size()]);
       }
     }
   }
@@ -50,8 +51,18 @@ class batch_scanner {
     return std::sqrt(best_kernels().dot(values, values, block_.dimension) + square_min);
   }
 
-  void offer(std::uint32_t row, const float* products) {
-    const float length = length_of(block_.row(row));
+  const float* read_rows(std::size_t first, std::size_t count) {
+    if (block_.reader == nullptr) return block_.row(first);
+    auto part = block_;
+    part.data = block_.row(first);
+    part.count = count;
+    copies_.resize(count * block_.dimension);
+    block_.reader->read(part, nullptr, count, copies_.data());
+    return copies_.data();
+  }
+
+  void offer(std::uint32_t row, const float* values, const float* products) {
+    const float length = length_of(values);
     const bool euclidean = block_.measure == metric::euclidean;
     const float scale = block_.measure == metric::cosine ? block_.inverse_norms[row] : 1;
     const float of_product = euclidean ? 2 : scale, of_squares = euclidean ? 1 - 2 * rounding_ : 0;
@@ -79,6 +90,7 @@ class batch_scanner {
   std::span<const batch_query> queries_;
   float rounding_;  ///< the relative error of two sums of products, whatever their order
   std::vector<float> matrix_, lengths_, bounds_;
+  std::vector<float> copies_;  ///< of rows on disk
 };
 
 }  // namespace

@@ -6,6 +6,7 @@
 #include <limits>
 
 #include "storage/index/kernels.hpp"
+#include "storage/index/readable_row.hpp"
 #include "storage/index/vector_block.hpp"
 
 namespace waggle {
@@ -31,14 +32,15 @@ binary_codes::binary_codes(const vector_block& block)
   const float share = static_cast<float>(step) / static_cast<float>((count_ + step - 1) / step * step);
   for (std::size_t r = 0; r < count_; r += step) {
     const float part = share * (block.measure == metric::cosine ? block.inverse_norms[r] : 1.0f);
-    for (std::size_t i = 0; i < block.dimension; ++i) centre_[i] += part * block.row(r)[i];
+    const float* x = readable_row(block, r);
+    for (std::size_t i = 0; i < block.dimension; ++i) centre_[i] += part * x[i];
   }
   aligned_array<float> turned(lanes_);
   for (std::size_t r = 0; r < count_; ++r) encode(block, r, turned);
 }
 
 void binary_codes::encode(const vector_block& block, std::size_t r, std::span<float> turned) {
-  const float* x = block.row(r);
+  const float* x = readable_row(block, r);
   const float unit = block.measure == metric::cosine ? block.inverse_norms[r] : 1.0f;
   float to_centre = 0, squares = 0, sizes = 0;
   for (std::size_t i = 0; i < block.dimension; ++i) {

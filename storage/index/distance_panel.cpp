@@ -6,6 +6,7 @@
 
 #include "base/time_slice.hpp"
 #include "storage/index/kernels.hpp"
+#include "storage/index/readable_row.hpp"
 
 namespace waggle {
 namespace {
@@ -18,9 +19,10 @@ constexpr std::size_t strip_rows = panel_kernels::strip_rows, tile_queries = pan
 void distance_panel::choose_centre(const vector_block& block) {
   const std::array three{rows_.front(), rows_[rows_.size() / 2], rows_.back()};
   const std::array scales{unit_scale(block, three[0]), unit_scale(block, three[1]), unit_scale(block, three[2])};
+  const std::array values{readable_row(block, three[0]), readable_row(block, three[1]), readable_row(block, three[2])};
   centre_.resize(block.dimension);
   for (std::size_t i = 0; i < block.dimension; ++i) {
-    const auto value = [&](std::size_t n) { return block.row(three[n])[i] * scales[n]; };
+    const auto value = [&](std::size_t n) { return values[n][i] * scales[n]; };
     const float a = value(0), b = value(1), c = value(2);
     centre_[i] = std::max(std::min(a, b), std::min(std::max(a, b), c));
   }
@@ -45,7 +47,7 @@ void distance_panel::pack(const vector_block& block, std::span<const std::uint32
       const float* later = block.row(rows[std::min(i + 2, rows.size() - 1)]);
       for (std::size_t at = 0; at < dimension; at += code_lanes / sizeof(float)) prefetch_far(later + at);
       float* values = &shifted_[(i - first) * dimension];
-      kernels_->shift({block.row(rows[i]), dimension}, unit_scale(block, rows[i]), centre_.data(), values);
+      kernels_->shift({readable_row(block, rows[i]), dimension}, unit_scale(block, rows[i]), centre_.data(), values);
       if (measure_ != metric::euclidean) continue;
       // A row without a direction is at a right angle to all others.
       row_terms_[i] = best_kernels().dot(values, values, dimension) + (unit_scale(block, rows[i]) == 0 ? 1.0F : 0.0F);
@@ -68,7 +70,7 @@ void distance_panel::search(const vector_block& block, std::span<const std::uint
     for (std::size_t i = 0; i < count; ++i) {
       const auto row = queries[first + i];
       float* values = &shifted_[i * dimension];
-      kernels_->shift({block.row(row), dimension}, unit_scale(block, row), query_centre_.data(), values);
+      kernels_->shift({readable_row(block, row), dimension}, unit_scale(block, row), query_centre_.data(), values);
       slots[i] = slots_of(first + i);
       prefetch_far(slots[i].data());
     }

@@ -19,6 +19,7 @@
 #include "storage/index/graph_search.hpp"
 #include "storage/index/link_candidates.hpp"
 #include "storage/index/neighbor_selector.hpp"
+#include "storage/index/readable_row.hpp"
 #include "storage/index/spare_cores.hpp"
 #include "storage/index/until_found.hpp"
 #include "storage/index/vector_codes.hpp"
@@ -124,12 +125,12 @@ class graph_builder {
   const std::vector<std::uint32_t>& all_rows() const { return by_cell_.empty() ? order_ : by_cell_; }
   std::uint32_t level_of(std::uint32_t row) const { return offsets_[row + 1] - offsets_[row]; }
   std::uint32_t* list_of(std::uint32_t row) { return level0_.data() + std::size_t{row} * stride_; }
-  prepared_query query_of(std::uint32_t row) const { return {block_.measure, {block_.row(row), block_.dimension}}; }
+  prepared_query query_of(std::uint32_t row) const { return {block_.measure, {readable_row(block_, row), block_.dimension}}; }
 
   void measure_lengths() {
     for (std::size_t r = 0; r < block_.count; ++r) {
       end_slice_if_over();
-      const double inverse = inverse_norm({block_.row(r), block_.dimension});
+      const double inverse = inverse_norm({readable_row(block_, r), block_.dimension});
       lengths_.push_back(inverse > 0 ? 1 / inverse : 0);
     }
   }

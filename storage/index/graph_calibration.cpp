@@ -9,6 +9,7 @@
 #include "base/time_slice.hpp"
 #include "storage/index/batch_scan.hpp"
 #include "storage/index/checked_graph.hpp"
+#include "storage/index/readable_row.hpp"
 
 namespace waggle {
 namespace {
@@ -59,8 +60,8 @@ class graph_calibration {
   void measure_spread() {
     std::array<float, 256> pairs{};
     for (float& pair : pairs) {
-      const float* first = block_.row(draw_row());
-      pair = graph_.separation(first, block_.row(draw_row()));
+      const float* first = readable_row(block_, draw_row());
+      pair = graph_.separation(first, readable_row(block_, draw_row()));
     }
     std::ranges::sort(pairs);
     graph_.calibration_.spread = pairs[pairs.size() * 9 / 10];
@@ -89,7 +90,8 @@ class graph_calibration {
     std::vector<probe> probes;
     for (std::size_t i = 0; i < draws_per_probe * count && probes.size() < count; ++i) {
       const auto row = draw_row();
-      std::vector<float> values(block_.row(row), block_.row(row) + block_.dimension);
+      const float* drawn = readable_row(block_, row);
+      std::vector<float> values(drawn, drawn + block_.dimension);
       if (!are_rows) turn_away(values);
       prepared_query query(block_.measure, values);
       if (!search(query, ef, row)) continue;

@@ -5,6 +5,7 @@
 #include <cmath>
 
 #include "base/time_slice.hpp"
+#include "storage/index/readable_row.hpp"
 #include "storage/index/vector_codes.hpp"
 
 namespace waggle {
@@ -143,7 +144,7 @@ bool four_bits_suffice(const graph_view& graph, const vector_block& block) {
   std::size_t failures = 0;
   for (std::size_t i = 0; i < probes && failures <= failures_max; ++i) {
     end_slice_if_over();
-    const prepared_query query(block.measure, {block.row(i * graph.count / probes), block.dimension});
+    const prepared_query query(block.measure, {readable_row(block, i * graph.count / probes), block.dimension});
     failures += !walk_by_four_bits(graph, *block.codes->distances_from(query), bounds, {}, scratch);
   }
   return failures <= failures_max;
@@ -163,7 +164,7 @@ bool keep_order(const row_codes& codes, const graph_view& graph, const vector_bl
     const auto n = static_cast<std::size_t>(std::find(list, list + graph.stride, no_row) - list);
     if (n < neighbours_min) continue;
     ++looked_at;
-    const prepared_query query(block.measure, {block.row(row), block.dimension});
+    const prepared_query query(block.measure, {readable_row(block, row), block.dimension});
     distances_to(block, query, list, n, exact.data());
     codes.distances_from(query)->distances_to(list, n, coded.data());
     // The nearest quarter shall be in the nearer half; by fine codes the nearest two among four, however many far ones the list has.

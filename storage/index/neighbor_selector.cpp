@@ -5,8 +5,20 @@
 #include <cmath>
 
 #include "storage/index/kernels.hpp"
+#include "storage/index/readable_row.hpp"
 
 namespace waggle {
+namespace {
+
+/// Valid until this thread's next call.
+[[gnu::noinline]] const float* read_rows(const vector_block& block, std::span<const std::uint32_t> rows) {
+  static thread_local aligned_array<float> copies;
+  copies.resize(std::max(copies.size(), rows.size() * block.dimension));
+  block.reader->read(block, rows.data(), rows.size(), copies.data());
+  return copies.data();
+}
+
+}  // namespace
 
 void neighbor_selector::measure(const prepared_query& query) {
   rows_.clear();
@@ -68,7 +80,11 @@ float neighbor_selector::shortening(std::uint32_t other, std::uint32_t row) cons
   std::ranges::transform(others, rows.begin(), &neighbor::row);
   auto kernel = block.measure == metric::euclidean ? k.l2_many : k.dot_many;
   if (block.measure == metric::manhattan) kernel = k.l1_many;
-  kernel(block.row(candidate), block.dimension, block.data, block.dimension, rows.data(), others.size(), sums.data());
+  if (block.reader == nullptr) [[likely]]
+    kernel(block.row(candidate), block.dimension, block.data, block.dimension, rows.data(), others.size(), sums.data());
+  else
+    kernel(readable_row(block, candidate), block.dimension, read_rows(block, std::span(rows).first(others.size())),
+           block.dimension, nullptr, others.size(), sums.data());
   float least = std::numeric_limits<float>::infinity();
   for (std::size_t i = 0; i < others.size(); ++i) {
     float distance = sums[i];
@@ -84,7 +100,7 @@ float neighbor_selector::cosine_distance(std::uint32_t a, std::uint32_t b, float
   if (std::isnormal(product)) return -product * block.inverse_norms[a] * block.inverse_norms[b];
   // The rows are too long or too short for that.
   float distance = 0;
-  distances_to(block, prepared_query(block.measure, {block.row(a), block.dimension}), &b, 1, &distance);
+  distances_to(block, prepared_query(block.measure, {readable_row(block, a), block.dimension}), &b, 1, &distance);
   return distance;
 }
 

@@ -11,6 +11,8 @@
 extern "C" void omp_set_num_threads(int);
 extern "C" void openblas_set_num_threads(int);
 
+#include "storage/index/readable_row.hpp"
+
 namespace waggle {
 namespace {
 
@@ -39,7 +41,8 @@ void measure_part(const float* __restrict centroids, const part& of, const float
 
 void turn_row(const vector_block& block, const rotation& by, std::size_t row, float* out) {
   const float unit = block.measure == metric::cosine ? block.inverse_norms[row] : 1.0f;
-  std::transform(block.row(row), block.row(row + 1), out, [unit](float v) { return v * unit; });
+  const float* values = readable_row(block, row);
+  std::transform(values, values + block.dimension, out, [unit](float v) { return v * unit; });
   by.turn(out);
 }
 

@@ -6,6 +6,7 @@
 #include <random>
 
 #include "base/time_slice.hpp"
+#include "storage/index/readable_row.hpp"
 #include "storage/index/spare_cores.hpp"
 
 namespace waggle {
@@ -85,7 +86,7 @@ void row_partition::write_mean(std::span<const std::uint32_t> rows, float* out) 
   end_slice_if_over();
   std::fill_n(out, dimension, 0.0F);
   for (const auto row : rows) {
-    const float* values = block_->row(row);
+    const float* values = readable_row(*block_, row);
     const float weight = unit_scale(*block_, row) / static_cast<float>(rows.size());
     for (std::size_t i = 0; i < dimension; ++i) out[i] += weight * values[i];
   }

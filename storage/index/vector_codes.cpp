@@ -9,6 +9,7 @@
 #include "base/time_slice.hpp"
 #include "storage/index/graph_search.hpp"
 #include "storage/index/kernels.hpp"
+#include "storage/index/readable_row.hpp"
 #include "storage/index/spare_cores.hpp"
 #include "storage/index/vector_block.hpp"
 
@@ -32,7 +33,10 @@ bool numbers_are_norms(const vector_block& block) {
 
 /// The length of the first row if all others are within half a percent of it, else 0.
 float common_length(const vector_block& block) {
-  const auto squares = [&](std::size_t r) { return best_kernels().dot(block.row(r), block.row(r), block.dimension); };
+  const auto squares = [&](std::size_t r) {
+    const float* x = readable_row(block, r);
+    return best_kernels().dot(x, x, block.dimension);
+  };
   const float first = squares(0);
   for (std::size_t r = 0; r < block.count; ++r) {
     if (r % 64 == 0) end_slice_if_over();
@@ -106,7 +110,7 @@ std::size_t vector_codes::bytes() const {
 }
 
 void vector_codes::turn(const vector_block& block, std::size_t r, float* out) const {
-  const float* x = block.row(r);
+  const float* x = readable_row(block, r);
   const float unit = unit_of(block, r);
   for (std::size_t i = 0; i < block.dimension; ++i) out[i] = x[i] * unit;
   rotation_.turn(out);

@@ -10,7 +10,7 @@
 
 namespace waggle {
 namespace {
-constexpr std::string_view magic{"WGLCTR_1", 8};
+constexpr std::string_view magic = encrypted_env_magic;
 /// One page and one block of any file system: it is on the disk as a whole or not at all.
 constexpr std::size_t prefix_bytes = 4096;
 

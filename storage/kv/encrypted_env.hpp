@@ -15,6 +15,8 @@
 
 namespace waggle {
 
+inline constexpr std::string_view encrypted_env_magic{"WGLCTR_1", 8};
+
 /// For files under this key. Outlives the database that is opened with it.
 std::unique_ptr<rocksdb::Env> encrypted_env(const secret_key& key);
 

@@ -46,6 +46,7 @@ std::string be64(std::uint64_t v) {
 result<void> kv_store::impl::open(rocks_database::mode how) {
   auto opened = rocks_database::open(opts, parts, how);
   if (!opened) return opened.error();
+  (*opened)->values = values;
   const std::lock_guard lock(mutex_);
   base_ = std::move(*opened);
   return {};

@@ -85,14 +85,13 @@ result<std::unique_ptr<kv_store>> kv_store::open(const options& opts) {
   state->parts.watch->on_failure = [damage = state->parts.damage, directory = opts.directory](const failure& why) {
     report_store_damage(*damage, directory, why);
   };
+  if (opts.tenants_root.empty()) state->values = tenant_values::of(opts.directory);
   if (auto opened = state->open(rocks_database::mode::read_write); !opened)
     return is_file_damage(opened.error()) ? explain_unopened_store(opts.directory, opened.error()) : opened.error();
   state->recall_erased();
   if (!opts.tenants_root.empty()) {
     state->open_tenants();
     if (auto done = state->finish_drops(); !done) return done.error();
-  } else {
-    state->values = tenant_values::of(opts.directory);
   }
   return std::unique_ptr<kv_store>(new kv_store(std::move(state)));
 }

@@ -4,7 +4,8 @@ kv_lib = static_library('waggle_kv',
     'missing_wals.cpp', 'rocks_database.cpp', 'tenant_databases.cpp', 'tenant_route.cpp', 'tenant_values.cpp',
     'erased_ranges.cpp', 'kv_compaction.cpp', 'wal_gate.cpp', 'write_journal.cpp']),
   custom_target(kwargs: core_unit, output: 'sharing.unity.cpp', input: [
-    'damage_registry.cpp', 'file_parity.cpp', 'format_version.cpp', 'linked_files.cpp', 'reference_reader.cpp', 'value_reference.cpp', 'value_sharing.cpp']),
+    'damage_registry.cpp', 'file_parity.cpp', 'format_version.cpp', 'linked_files.cpp', 'opened_link.cpp',
+    'reference_reader.cpp', 'value_reference.cpp', 'value_sharing.cpp']),
   custom_target(kwargs: core_unit, output: 'quarantine.unity.cpp', input: [
     'lost_record_transfer.cpp', 'quarantined_records.cpp', 'store_damage.cpp', 'background_cpu.cpp', 'sync_mark.cpp']),
   custom_target(kwargs: core_unit, output: 'scrub.unity.cpp', input: ['store_scrub.cpp']),

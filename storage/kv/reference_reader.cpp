@@ -6,9 +6,9 @@
 
 #include "base/checksum.hpp"
 #include "storage/kv/archived_shard.hpp"
-#include "storage/kv/file_parity.hpp"
 #include "storage/kv/lost_vector_marks.hpp"
 #include "storage/kv/quarantined_records.hpp"
+#include "storage/kv/tenant_values.hpp"
 #include "storage/kv/value_sharing.hpp"
 #include "storage/kv/vector_source.hpp"
 
@@ -38,38 +38,34 @@ void note_damaged_link(rocks_database& in, const link_id& link, bool lost) {
 lost_vectors_as_zeros::lost_vectors_as_zeros(bool on) : before_(std::exchange(reads_lost_as_zeros, on)) {}
 lost_vectors_as_zeros::~lost_vectors_as_zeros() { reads_lost_as_zeros = before_; }
 
-// Through the database's file system, because `encrypt_database` turns a link into an encrypted copy.
-result<const rocksdb::RandomAccessFile*> reference_reader::file_of(const link_id& link) {
+result<opened_link*> reference_reader::file_of(const link_id& link) {
   constexpr std::size_t open_max = 32;
   if (const auto known = open_.find(link); known != open_.end()) return known->second.get();
   if (open_.size() == open_max) open_.clear();
-  std::unique_ptr<rocksdb::RandomAccessFile> file;
-  const auto s = base_.env->NewRandomAccessFile(base_.links.path_of(link).string(), &file, rocksdb::EnvOptions());
-  if (!s.ok() && !s.IsPathNotFound()) return to_failure(s, "open");
-  return (open_[link] = std::move(file)).get();
+  auto file = opened_link::open(base_, link);
+  if (!file) return file.error();
+  return (open_[link] = std::move(*file)).get();
 }
 
 result<bool> reference_reader::read(const link_id& link, std::uint64_t offset, std::span<char> to) {
   const auto file = file_of(link);
   if (!file) return file.error();
-  if (!*file) return false;
-  const auto size = read_at(**file, offset, to);
-  return size && *size == to.size();
+  return *file != nullptr && (*file)->read(offset, to);
 }
 
 bool reference_reader::recover(const link_id& link, std::uint64_t offset, std::span<char> to) {
   const auto file = file_of(link);
-  std::unique_ptr<rocksdb::RandomAccessFile> parity;
-  return file && *file &&
-         base_.env->NewRandomAccessFile(base_.links.parity_of(link).string(), &parity, rocksdb::EnvOptions()).ok() &&
-         recover_by_parity(**file, *parity, offset, to);
+  return file && *file != nullptr && (*file)->recover(offset, to);
 }
 
 /// Snapshots and compactions also read values that have been overwritten, whose loss is no damage any more.
 bool reference_reader::is_current(std::string_view key, std::string_view stored) const {
   std::string now;
   const auto s = base_.db->Get(rocksdb::ReadOptions(), base_.of(family_), rocksdb::Slice(key.data(), key.size()), &now);
-  return s.ok() ? now == stored : !s.IsNotFound();
+  if (!s.ok()) return !s.IsNotFound();
+  value_reader plain(base_.values.get());
+  const auto present = plain(family_, key, now);
+  return !present || *present == stored;
 }
 
 result<std::string_view> reference_reader::resolve(std::string_view key, std::string_view stored) {

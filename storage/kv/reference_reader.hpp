@@ -1,14 +1,12 @@
 #pragma once
 // Turns stored values into what was written, by reading their vectors from linked files. It keeps a few files open, so
 // make one for each scan, before the database is read. Inside of storage/kv only. Blocking; one thread.
-#include <rocksdb/env.h>
-
 #include <map>
 #include <memory>
 #include <span>
 #include <string>
 
-#include "storage/kv/rocks_database.hpp"
+#include "storage/kv/opened_link.hpp"
 #include "storage/kv/value_reference.hpp"
 
 namespace waggle {
@@ -25,7 +23,7 @@ class reference_reader {
   /// Whether the file has all of `to`.
   result<bool> read(const link_id& link, std::uint64_t offset, std::span<char> to);
   /// Null if it is missing. Valid until the next call.
-  result<const rocksdb::RandomAccessFile*> file_of(const link_id& link);
+  result<opened_link*> file_of(const link_id& link);
 
  private:
   result<std::string_view> resolve(std::string_view key, std::string_view stored);
@@ -35,7 +33,7 @@ class reference_reader {
   rocks_database& base_;
   const kv_family family_;
   const std::shared_ptr<const void> pin_;
-  std::map<link_id, std::unique_ptr<rocksdb::RandomAccessFile>> open_;
+  std::map<link_id, std::unique_ptr<opened_link>> open_;
   std::string value_;
 };
 

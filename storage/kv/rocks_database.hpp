@@ -22,6 +22,8 @@
 
 namespace waggle {
 
+class tenant_values;
+
 inline constexpr std::array kv_families{kv_family::raft_log, kv_family::points, kv_family::meta};
 
 failure to_failure(const rocksdb::Status& s, std::string_view doing);
@@ -87,6 +89,7 @@ struct rocks_database {
   std::shared_mutex conditional_write;  ///< ordinary writes share it
   linked_files links;
   std::shared_ptr<const vector_source> other_vectors;  ///< may be null
+  std::shared_ptr<tenant_values> values;               ///< null unless tenants share it, encrypted
   const std::shared_ptr<value_rewriter> rewriter = std::make_shared<value_rewriter>();
   std::unique_ptr<rocksdb::Env> env;
   rocksdb::DB* db = nullptr;

@@ -70,9 +70,12 @@ class link_patcher {
     read.fill_cache = false;
     read.iterate_upper_bound = &upper;
     const std::unique_ptr<rocksdb::Iterator> it(in_.db->NewIterator(read, in_.of(kv_family::points)));
+    value_reader plain(in_.values.get());
     for (it->Seek(begin); it->Valid() && lost < lost_max; it->Next()) {
       if (!pace(0)) return failure(ec::shutting_down);
-      if (auto checked = check(it->key().ToStringView(), it->value().ToStringView()); !checked) return checked;
+      const auto stored = plain(kv_family::points, it->key().ToStringView(), it->value().ToStringView());
+      if (!stored) return stored.error();
+      if (auto checked = check(it->key().ToStringView(), *stored); !checked) return checked;
     }
     if (!it->status().ok()) return to_failure(it->status(), "scan");
     return {};
@@ -185,7 +188,7 @@ result<void> store_scrub::verify_table(const std::string& path) {
 result<void> store_scrub::verify_link(const link_id& link, const std::filesystem::path& file,
                                       const std::filesystem::path& parity) {
   to_.begins_file();
-  if (!guard_of(file)) {
+  if (opened_link::can_link(file)) {  // else it is a copy that only the database can read
     auto& env = *rocksdb::Env::Default();
     if (const auto sum = parity_of_file(env, file, to_.pace); sum && file_holds(env, parity, *sum)) return {};
   }
@@ -213,10 +216,12 @@ result<void> store_scrub::repair_link(rocks_database& in, const link_id& link) c
   if (vectors.lost != 0 || vectors.unpatched != 0) return {};
 
   // All vectors are intact, so what still differs is the parity, or bytes that the store does not need.
-  const auto sum = parity_of_file(*in.env, file, unpaced);
+  const auto opened = opened_link::open(in, link);
+  if (!opened || !*opened) return opened ? failure(ec::not_found) : opened.error();
+  const auto sum = compute_parity((*opened)->file(), unpaced);
   if (!sum) return sum.error();
-  if (file_holds(*in.env, parity, *sum)) return {};
-  if (const auto s = rocksdb::WriteStringToFile(in.env.get(), *sum, parity, true); !s.ok())
+  if (file_holds((*opened)->env(), parity, *sum)) return {};
+  if (const auto s = rocksdb::WriteStringToFile(&(*opened)->env(), *sum, parity, true); !s.ok())
     return to_failure(s, "write parity");
   store_.parts.damage->note_repaired();
   to_.found(finding_in(link, parity, "the parity did not match its file", scrub_outcome::repaired));

@@ -7,7 +7,11 @@ namespace {
 constexpr std::size_t owner_bytes = 16;
 constexpr char mirror = 'K', gone = 'X', told = 'U';
 
-std::string prefix(char kind) { return std::string(owner_bytes, '\xff') + kind; }
+std::string prefix(char kind) {
+  std::string key(owner_bytes + 1, '\xff');
+  key.back() = kind;
+  return key;
+}
 
 std::string route_key(char kind, const tenant_id& owner) {
   return prefix(kind).append(reinterpret_cast<const char*>(owner.bytes.data()), owner.bytes.size());

@@ -18,8 +18,8 @@ failure damaged(const tenant_id& owner, std::string_view why) {
 }
 }  // namespace
 
-tenant_values::data_key::data_key(const secret_key& from)
-    : key(from.derive("values in a shared database")), mark(from.derive("mark of a data key").bytes().substr(0, mark_bytes)) {}
+tenant_values::data_key::data_key(const tenant_id& of, const secret_key& from)
+    : owner(of), of_files(from), key(from.derive("values in a shared database")), mark(from.derive("mark of a data key").bytes().substr(0, mark_bytes)) {}
 
 std::shared_ptr<tenant_values> tenant_values::of(const std::filesystem::path& database) {
   // A state that comes from another node lies beside it until it is taken over, under the node's key alone.
@@ -41,7 +41,7 @@ result<tenant_values::shared_key> tenant_values::key_of(const tenant_id& owner, 
   }
   const auto key = make ? keys_->make(owner) : keys_->key_of(owner);
   if (!key) return key.error();
-  auto fresh = std::make_shared<const data_key>(*key);
+  auto fresh = std::make_shared<const data_key>(owner, *key);
   const std::lock_guard guard(lock_);
   if (destroyed != destroyed_) return fresh;  // it may have been this one
   if (known_.size() >= known_max) known_.clear();
@@ -80,6 +80,26 @@ result<std::string_view> tenant_values::open(const tenant_id& owner, std::string
   if (!position_cipher(key->key, sealed.substr(mark_bytes, position_cipher::nonce_size)).apply(0, room.data(), room.size()))
     return damaged(owner, "can't be decrypted");
   return std::string_view(room);
+}
+
+bool tenant_values::reseal(const tenant_id& owner, std::string_view sealed, std::string& value) {
+  const auto key = key_of(owner, false);
+  if (!key || !sealed.starts_with((*key)->mark)) return false;
+  const auto nonce = position_cipher::new_nonce();
+  if (!position_cipher((*key)->key, nonce).apply(0, value.data(), value.size())) return false;
+  value = std::string((*key)->mark).append(nonce).append(value);
+  return true;
+}
+
+result<std::vector<secret_key>> tenant_values::file_keys(const tenant_id& owner) {
+  std::vector<secret_key> keys;
+  const auto present = key_of(owner, false);
+  if (present) keys.push_back((*present)->of_files);
+  const std::lock_guard guard(lock_);
+  for (const auto& key : former_)
+    if (key->owner == owner) keys.push_back(key->of_files);
+  if (keys.empty()) return present.error();
+  return keys;
 }
 
 result<void> tenant_values::destroy(const tenant_id& owner) {

@@ -32,6 +32,10 @@ class tenant_values {
   result<std::string_view> seal(const tenant_id& owner, std::string_view value, std::string& room);
   /// CORRUPT_DATA: its key is gone or damaged.
   result<std::string_view> open(const tenant_id& owner, std::string_view sealed, std::string& room);
+  /// Encrypts `value` in place of `sealed`. False if that is not under the owner's present key.
+  bool reseal(const tenant_id& owner, std::string_view sealed, std::string& value);
+  /// What the owner's segment files may be under: the present key, and destroyed ones that a snapshot still needs.
+  result<std::vector<secret_key>> file_keys(const tenant_id& owner);
 
   /// Destroys the owner's key. Who still holds a snapshot can read what is in it until `forget_former`.
   result<void> destroy(const tenant_id& owner);
@@ -40,8 +44,9 @@ class tenant_values {
 
  private:
   struct data_key {
-    explicit data_key(const secret_key& from);
-    secret_key key;
+    data_key(const tenant_id& of, const secret_key& from);
+    tenant_id owner;
+    secret_key of_files, key;
     std::string mark;  ///< says nothing about it
   };
   using shared_key = std::shared_ptr<const data_key>;

@@ -58,8 +58,12 @@ result<void> scan_stored_points(rocks_database& in, const std::string& shard, co
   read.fill_cache = false;
   read.iterate_upper_bound = &upper;
   const std::unique_ptr<rocksdb::Iterator> it(in.db->NewIterator(read, in.of(kv_family::points)));
-  for (it->Seek(after.empty() ? begin : after + '\0'); it->Valid(); it->Next())
-    if (!visit(it->key().ToStringView(), it->value().ToStringView())) break;
+  value_reader plain(in.values.get());
+  for (it->Seek(after.empty() ? begin : after + '\0'); it->Valid(); it->Next()) {
+    const auto stored = plain(kv_family::points, it->key().ToStringView(), it->value().ToStringView());
+    if (!stored) return stored.error();
+    if (!visit(it->key().ToStringView(), *stored)) break;
+  }
   if (!it->status().ok()) return to_failure(it->status(), "scan");
   return {};
 }
@@ -139,7 +143,21 @@ class reference_writer {
   std::string bytes_;
 };
 
+/// For a compaction, which sees values as they lie in the database.
+value_rewrite under_tenant_keys(tenant_values* values, const std::string& shard, reference_writer& writer) {
+  const auto owner = values != nullptr ? tenant_values::owner_of(kv_family::points, shard) : std::nullopt;
+  if (!owner) return std::ref(writer);
+  return [values, owner = *owner, &shard, &writer, room = std::string()](std::string_view key, std::string_view sealed,
+                                                                         std::string& changed) mutable {
+    if (!key.starts_with(shard)) return false;
+    const auto stored = values->open(owner, sealed, room);
+    return stored && writer(key, *stored, changed) && values->reseal(owner, sealed, changed);
+  };
+}
+
 }  // namespace
+
+bool value_sharing::can_be_shared(const std::filesystem::path& file) { return opened_link::can_link(file); }
 
 result<std::shared_ptr<rocks_database>> value_sharing::database_of(std::string_view key) const {
   auto from = store_.find(kv_family::points, key, nullptr);
@@ -176,16 +194,13 @@ result<value_sharing::difference> value_sharing::compare(const std::string& shar
 
 result<void> value_sharing::share(const std::string& shard, paths files, const locator& locate,
                                   std::atomic<bool>& stop) {
-  const bool sealed_values = store_.values && tenant_values::owner_of(kv_family::points, shard);
-  if (sealed_values || (!files.empty() && guard_of(store_.opts.directory)))
-    return failure::internal("an encrypted store shares no files");
   const auto base = database_of(shard);
   if (!base) return base.error();
   if (!*base) return {};
   auto& in = **base;
   const std::lock_guard alone(in.links.maintenance);
   sorted_links known(in.links, shard, files);
-  std::map<link_id, std::string> parities;
+  std::map<link_id, std::pair<rocksdb::Env*, std::string>> parities;
   for (std::size_t i = 0; i < files.size(); ++i) {
     const auto link = known.of_file[i] ? result<link_id>(*known.of_file[i]) : in.links.add(shard, files[i]);
     if (!link) return link.error();
@@ -194,9 +209,9 @@ result<void> value_sharing::share(const std::string& shard, paths files, const l
     reference_reader reader(in, kv_family::points);
     const auto file = reader.file_of(*link);
     if (!file || !*file) return file ? failure(ec::not_found) : file.error();
-    auto parity = compute_parity(**file, [&stop](std::uint64_t) { return !stop; });
+    auto parity = compute_parity((*file)->file(), [&stop](std::uint64_t) { return !stop; });
     if (!parity) return parity.error();
-    parities[*link] = std::move(*parity);
+    parities[*link] = {&(*file)->env(), std::move(*parity)};
   }
   if (auto synced = in.links.sync(); !synced) return synced;
   // A compaction leaves an eighth of the free space alone.
@@ -211,12 +226,13 @@ result<void> value_sharing::share(const std::string& shard, paths files, const l
     missed = writer(key, stored, changed);
     return !missed && !stop;
   };
+  const auto rewrite = under_tenant_keys(in.values.get(), shard, writer);
   for (int i = 0; i < rewrites_max && std::exchange(missed, false); ++i) {
-    if (auto done = store_.rewrite(in, erased_ranges::with_prefix(shard), std::ref(writer), stop); !done) return done;
+    if (auto done = store_.rewrite(in, erased_ranges::with_prefix(shard), rewrite, stop); !done) return done;
     if (auto scanned = scan_stored_points(in, shard, "", find_missed); !scanned) return scanned;
   }
   for (const auto& [link, parity] : parities)
-    if (const auto s = rocksdb::WriteStringToFile(in.env.get(), parity, in.links.parity_of(link).string(), true);
+    if (const auto s = rocksdb::WriteStringToFile(parity.first, parity.second, in.links.parity_of(link).string(), true);
         !s.ok())
       return to_failure(s, "write parity");
   return in.links.sync();
@@ -303,21 +319,29 @@ result<std::vector<std::string>> value_sharing::damaged_keys(const std::string& 
 result<bool> value_sharing::repair(const std::string& key, std::string_view copy) {
   const auto base = store_.use();
   if (!base) return store_is_closed();
-  if (guard_of(store_.opts.directory)) return false;
   const std::lock_guard alone(base->links.maintenance);
-  std::string stored;
-  const auto s = base->db->Get(rocksdb::ReadOptions(), base->of(kv_family::points), key, &stored);
+  std::string found;
+  const auto s = base->db->Get(rocksdb::ReadOptions(), base->of(kv_family::points), key, &found);
   if (!s.ok() && !s.IsNotFound()) return to_failure(s, "get");
-  const auto reference = value_reference::decode(stored);
+  value_reader plain(base->values.get());
+  const auto stored = plain(kv_family::points, key, found);
+  if (!stored) return stored.error();
+  const auto reference = value_reference::decode(*stored);
   if (!reference) return true;  // it was replaced or deleted meanwhile
   if (reference->file == value_reference::no_file) return false;
+  // An encrypted file cannot be patched, so there the record gets its vectors back.
+  const bool patches = !guard_of(store_.opts.directory);
+  std::string whole;
+  reference->expand(whole);
   for (const auto& extent : reference->extents) {
     const auto bytes = copy.substr(std::min<std::size_t>(extent.position, copy.size()), extent.size);
     if (bytes.size() != extent.size || crc32c(bytes) != extent.crc) return false;
+    whole.replace(extent.position, extent.size, bytes);
+    if (!patches) continue;
     const auto patched = base->links.patch({key.substr(0, shard_prefix_bytes), reference->file}, extent.offset, bytes);
     if (!patched) return patched.error();
   }
-  return true;
+  return patches ? result<bool>(true) : store_.replace_if(kv_family::points, key, *stored, whole);
 }
 
 }  // namespace waggle

@@ -42,11 +42,13 @@ class value_sharing {
 
   explicit value_sharing(kv_store& kv) : store_(*kv.impl_) {}
 
+  /// An encrypted file that is not in pages cannot be: each read would decrypt a mebibyte.
+  static bool can_be_shared(const std::filesystem::path& file);
   /// Opens no database.
   std::set<std::string> shards_with_links() const;
   result<difference> compare(const std::string& shard, paths files) const;
   /// Compacts the shard's keys. Afterwards its values refer to `files`, or are whole, as far as the disk has room for
-  /// that. `files` are durable and not encrypted. It may take minutes; other calls go on.
+  /// that. `files` are durable, and can be shared. It may take minutes; other calls go on.
   result<void> share(const std::string& shard, paths files, const locator& locate, std::atomic<bool>& stop);
   /// Deletes the shard's links to other files that neither a value nor a running read needs.
   result<void> release(const std::string& shard, paths files);

@@ -11,7 +11,8 @@ namespace waggle {
 /// Random, so that no object's name is used twice.
 using object_id = bytes16<struct object_id_tag>;
 
-/// A step in the life of one object. It is alone in an entry of collection 0. CONFLICT if the object is in another state.
+/// A step in the life of one object. It is alone in an entry of collection 0. CONFLICT if the object is in another
+/// state.
 struct offload_op {
   enum class step : std::uint8_t {
     begin_upload,  ///< announces the object, before its first byte is sent

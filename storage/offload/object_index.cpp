@@ -17,6 +17,11 @@ void write_shard_index(byte_writer& out, const object_index::shard& shard) {
   for (const auto& file : shard.files) {
     out.text(file.ref.file);
     for (const auto number : {file.ref.range.first.value, file.ref.range.last.value, file.bytes}) out.varint(number);
+    out.varint(file.opening.size());
+    for (const auto& extent : file.opening) {
+      out.varint(extent.offset);
+      out.varint(extent.size);
+    }
   }
   out.varint(shard.unused_rows.size());
   std::uint64_t before = 0;
@@ -42,6 +47,10 @@ object_index::shard read_shard_index(byte_reader& in) {
     file.ref.file = in.text();
     file.ref.range = {seq_no(in.varint()), seq_no(in.varint())};
     file.bytes = in.varint();
+    for (auto extents = in.varint(); extents > 0 && in.ok(); --extents) {
+      const auto& extent = file.opening.emplace_back(file_extent{in.varint(), in.varint()});
+      if (extent.offset > file.bytes || extent.size > file.bytes - extent.offset) in.fail();
+    }
     if (!file.ref.file.ends_with(".segment") || file.ref.file.find('/') != std::string::npos) in.fail();
   }
   std::uint64_t seq = 0;
@@ -84,6 +93,12 @@ std::uint64_t object_index::last_seqs() const {
   std::uint64_t sum = 0;
   for (const auto& one : shards) sum += one.last_seq.value;
   return sum;
+}
+
+bool object_index::can_be_paged() const {
+  return std::ranges::all_of(shards, [](const shard& one) {
+    return std::ranges::none_of(one.files, [](const file& stored) { return stored.opening.empty(); });
+  });
 }
 
 std::uint64_t checksum_of(std::string_view key, std::string_view value) {

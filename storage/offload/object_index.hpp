@@ -9,6 +9,7 @@
 
 #include "base/error.hpp"
 #include "storage/segment/row_source.hpp"
+#include "storage/segment/segment_file.hpp"
 #include "storage/shard/shard_config.hpp"
 
 namespace waggle {
@@ -17,6 +18,7 @@ struct object_index {
   struct file {
     segment_ref ref;
     std::uint64_t bytes = 0;
+    std::vector<file_extent> opening = {};  ///< what paging it reads first; none if it cannot be paged
   };
   struct shard {
     /// The record of a row's point, as the store had it.
@@ -31,6 +33,7 @@ struct object_index {
 
   std::uint64_t file_bytes() const;
   std::uint64_t last_seqs() const;
+  bool can_be_paged() const;
 
   metric measure = metric::cosine;
   std::uint32_t dimension = 0;

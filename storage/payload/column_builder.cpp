@@ -1,5 +1,7 @@
 #include "storage/payload/column_builder.hpp"
 
+#include <utility>
+
 #include "base/work_limit.hpp"
 #include "storage/payload/read_counters.hpp"
 #include "storage/payload/uuid.hpp"
@@ -28,6 +30,7 @@ column_builder::column_builder(column_key key, const indexed_rows& source, std::
 value_collector::state column_builder::resume(std::chrono::steady_clock::time_point until, std::size_t text_max,
                                               bool for_request) {
   for_request_ = for_request;
+  if (!stored_.empty()) collector_.restore(std::exchange(stored_, {}));
   for (; next_merged_ < merged_.size(); ++next_merged_) {
     work_limit::check();
     collector_.add_column(*merged_[next_merged_].values);

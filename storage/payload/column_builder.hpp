@@ -38,6 +38,8 @@ class column_builder {
                  std::uint32_t end, std::size_t bytes_max);
   column_builder(const column_builder&) = delete;
 
+  /// Before `resume`, which reads the payloads only if `stored` is malformed or has other rows.
+  void restore_from(std::string stored) { stored_ = std::move(stored); }
   /// As `value_collector::go_on`. `for_request`: the payloads count as parsed by a request.
   value_collector::state resume(std::chrono::steady_clock::time_point until, std::size_t text_max, bool for_request);
   std::size_t text_bytes() const { return collector_.text_bytes(); }
@@ -55,7 +57,7 @@ class column_builder {
   const std::uint32_t first_, end_;
   std::size_t next_merged_ = 0;
   bool for_request_ = false;
-  std::string derived_;
+  std::string stored_, derived_;
   const payload_of_row document_;
   value_collector collector_;
 };

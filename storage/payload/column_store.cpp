@@ -129,12 +129,22 @@ void column_store::append(const column_key& key, std::uint32_t first, std::uint3
   resume(held, *column, until_done, any_text, false);
 }
 
-void column_store::start_block(entry& column, std::size_t kept, std::uint32_t end) const {
+void column_store::start_block(entry& column, std::size_t kept, std::uint32_t end) {
   const auto merged = std::span(*column.blocks).subspan(kept);
   // The collector estimates generously, so it may count up to three times what the same values take now.
   const auto allowed = std::min(column_bytes_max, room() == 0 ? 0 : room() + 3 * bytes_of_blocks(merged));
   column.builder = std::make_unique<column_builder>(column.key, source_, merged, column.rows(), end, allowed);
   column.target = end;
+  const auto is_stored = [&column](const stored_column& one) { return one.is_of(column.key.path, column.key.words); };
+  const auto stored = std::ranges::find_if(stored_, is_stored);
+  if (stored == stored_.end() || column.key.kind != column_kind::values || column.rows() != 0) return;
+  column.builder->restore_from(std::move(stored->values));
+  stored_.erase(stored);
+}
+
+void column_store::adopt(std::vector<stored_column> stored) {
+  const std::lock_guard hold(mutex_);
+  stored_ = std::move(stored);
 }
 
 bool column_store::resume(lock& held, entry& column, std::chrono::microseconds at_most, std::size_t text_max,
@@ -204,6 +214,7 @@ std::size_t column_store::room() const {
 std::size_t column_store::bytes() const {
   const std::lock_guard hold(mutex_);
   std::size_t total = 0;
+  for (const auto& one : stored_) total += one.values.size();
   for (const auto& column : entries_) {
     total += column->bytes + (column->builder ? column->builder->text_bytes() : 0);
     for (const auto& block : *column->blocks) total += sizeof(column_cache) + block.values->cache().bytes();

@@ -4,6 +4,7 @@
 #include <limits>
 
 #include "storage/payload/column_builder.hpp"
+#include "storage/payload/stored_column.hpp"
 
 namespace waggle {
 
@@ -19,6 +20,8 @@ class column_store {
   bool complete(const column_key& key, std::uint32_t rows, const std::atomic<bool>& cancel);
   /// For the writer: indexes up to row `end`, unless rows before `first` are missing too. Never merges.
   void append(const column_key& key, std::uint32_t first, std::uint32_t end);
+  /// Each stands in for the payloads when its key is first collected.
+  void adopt(std::vector<stored_column> stored);
   void forget(const column_key& key);
   /// As `value_index::built_columns`.
   column_blocks built(const payload_path& path) const;
@@ -39,7 +42,7 @@ class column_store {
   std::shared_ptr<entry> entry_for(const column_key& key, std::uint32_t rows);
   std::size_t room() const;
   /// Gives the entry a builder that replaces the blocks from number `kept` on and reaches row `end`.
-  void start_block(entry& column, std::size_t kept, std::uint32_t end) const;
+  void start_block(entry& column, std::size_t kept, std::uint32_t end);
   /// Runs the entry's builder without the lock. True if its block is now in place.
   static bool resume(lock& held, entry& column, std::chrono::microseconds at_most, std::size_t text_max,
                      bool for_request);
@@ -53,6 +56,7 @@ class column_store {
   std::atomic<std::size_t> bytes_max_;
   mutable std::mutex mutex_;
   std::vector<std::shared_ptr<entry>> entries_;
+  std::vector<stored_column> stored_;
 };
 
 }  // namespace waggle

@@ -24,10 +24,9 @@ class tokenizer {
   }
   bool matches_prefixes() const { return analyzer_ && analyzer_->matches_prefixes(); }
   bool operator==(const tokenizer& other) const { return split_ == other.split_ && schema() == other.schema(); }
-
- private:
   std::string_view schema() const { return analyzer_ ? analyzer_->schema() : std::string_view(); }
 
+ private:
   function split_ = nullptr;
   std::shared_ptr<const text_analyzer> analyzer_;
 };

@@ -141,6 +141,11 @@ class value_collector {
   /// Once, when it is complete.
   value_column take();
 
+  /// What it has collected from the payloads of all rows (stored_column.hpp).
+  std::string stored() const;
+  /// In place of collecting. False, and nothing changes, if `stored` is malformed.
+  bool restore(std::string_view stored);
+
  private:
   void add(std::string text, std::size_t more_bytes);
 

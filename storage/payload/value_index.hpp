@@ -16,6 +16,7 @@
 namespace waggle {
 
 class column_store;
+struct stored_column;
 
 using id_of_row = std::function<std::string_view(std::uint32_t row)>;
 
@@ -52,6 +53,8 @@ class value_index {
   /// The same, but never those of words.
   column_blocks existing_columns(const payload_path& path) const;
 
+  /// Of a sealed segment, before it is read: these keys need no payloads.
+  void adopt(std::vector<stored_column> stored);
   /// Collects these keys, as far as there is room, and forgets those that are no longer declared. Reads all payloads
   /// once per key: one background thread at a time. False if cancelled.
   bool declare(const std::vector<declared_index>& indexes, const std::atomic<bool>& cancel) const;

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/checksum.hpp"
+#include "storage/segment/direct_file.hpp"
 #include "storage/segment/segment_trailer.hpp"
 
 namespace waggle {
@@ -30,23 +31,30 @@ result<std::unique_ptr<block_reader>> block_reader::of(const file_reader& file, 
                                                        std::shared_ptr<block_cache> cache) {
   auto direct = direct_file::of(file.fd_, file.path_);
   if (!direct) return direct.error();
-  std::unique_ptr<block_reader> reader(new block_reader(std::move(*direct), owner, std::move(cache)));
+  auto reader = of(std::move(*direct), file.cipher_ ? std::vector<std::uint32_t>() : std::move(checksums),
+                   covered_bytes, owner, std::move(cache));
   if (file.cipher_) {
     reader->cipher_.emplace(*file.cipher_);
     reader->text_bytes_ = file.size();
     reader->block_bytes_ = file.sealed_as_->piece_bytes;
     reader->head_bytes_ = file.sealed_as_->head_bytes;
     reader->tag_bytes_ = piece_cipher::tag_size;
-  } else {
-    reader->text_bytes_ = covered_bytes;
-    reader->block_bytes_ = segment_block_bytes;
-    reader->checksums_ = std::move(checksums);
   }
   if (reader->offset_on_disk(reader->blocks()) > reader->file_->size()) return file.damaged();
   return reader;
 }
 
-block_reader::block_reader(std::unique_ptr<direct_file> file, const tenant_id& owner,
+std::unique_ptr<block_reader> block_reader::of(std::shared_ptr<const byte_source> source,
+                                               std::vector<std::uint32_t> checksums, std::uint64_t covered_bytes,
+                                               const tenant_id& owner, std::shared_ptr<block_cache> cache) {
+  std::unique_ptr<block_reader> reader(new block_reader(std::move(source), owner, std::move(cache)));
+  reader->text_bytes_ = covered_bytes;
+  reader->block_bytes_ = segment_block_bytes;
+  reader->checksums_ = std::move(checksums);
+  return reader;
+}
+
+block_reader::block_reader(std::shared_ptr<const byte_source> file, const tenant_id& owner,
                            std::shared_ptr<block_cache> cache)
     : file_(std::move(file)), cache_(std::move(cache)), cached_as_(cache_->open(owner)) {}
 

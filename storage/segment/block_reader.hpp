@@ -9,7 +9,7 @@
 
 #include "storage/seal/sealed_file.hpp"
 #include "storage/segment/block_cache.hpp"
-#include "storage/segment/direct_file.hpp"
+#include "storage/segment/byte_source.hpp"
 #include "storage/segment/file_io.hpp"
 
 namespace waggle {
@@ -20,11 +20,15 @@ class block_reader {
   static result<std::unique_ptr<block_reader>> of(const file_reader& file, std::vector<std::uint32_t> checksums,
                                                   std::uint64_t covered_bytes, const tenant_id& owner,
                                                   std::shared_ptr<block_cache> cache);
+  /// The same for bytes that are not encrypted.
+  static std::unique_ptr<block_reader> of(std::shared_ptr<const byte_source> source,
+                                          std::vector<std::uint32_t> checksums, std::uint64_t covered_bytes,
+                                          const tenant_id& owner, std::shared_ptr<block_cache> cache);
   ~block_reader();
   block_reader(const block_reader&) = delete;
   block_reader& operator=(const block_reader&) = delete;
 
-  /// May wait for the disk, as `direct_file::read` does. False: a block is damaged, and the ranges hold zeros.
+  /// May wait for the disk, as `byte_source::read` does. False: a block is damaged, and the ranges hold zeros.
   [[nodiscard]] bool read(std::span<const file_range> ranges) const;
 
   block_cache& cache() const { return *cache_; }
@@ -44,7 +48,7 @@ class block_reader {
     std::span<char> stored;
   };
 
-  block_reader(std::unique_ptr<direct_file> file, const tenant_id& owner, std::shared_ptr<block_cache> cache);
+  block_reader(std::shared_ptr<const byte_source> file, const tenant_id& owner, std::shared_ptr<block_cache> cache);
   std::vector<miss> copy_cached(std::span<const file_range> ranges) const;
   void extend_sequential(std::vector<block_run>& runs) const;
   bool fetch(std::vector<miss>& misses) const;
@@ -52,7 +56,7 @@ class block_reader {
   std::uint64_t offset_on_disk(std::uint64_t block) const;
   std::uint64_t blocks() const { return (text_bytes_ + block_bytes_ - 1) / block_bytes_; }
 
-  const std::unique_ptr<direct_file> file_;
+  const std::shared_ptr<const byte_source> file_;
   const std::shared_ptr<block_cache> cache_;
   const block_cache::file cached_as_;
   std::uint64_t text_bytes_ = 0;

@@ -12,27 +12,21 @@
 
 #include "base/error.hpp"
 #include "base/mapping_guard.hpp"
+#include "storage/segment/byte_source.hpp"
 
 namespace waggle {
 
-/// Bytes of a file, and where they go.
-struct file_range {
-  std::uint64_t offset = 0;
-  std::span<char> to;
-};
-
-class direct_file {
+class direct_file final : public byte_source {
  public:
   /// `fd` is open at `path`, and stays the caller's. Errors: io_error.
   static result<std::unique_ptr<direct_file>> of(int fd, const std::string& path);
-  ~direct_file();
+  ~direct_file() override;
   direct_file(const direct_file&) = delete;
   direct_file& operator=(const direct_file&) = delete;
 
-  std::uint64_t size() const { return mapped_.size(); }
-  /// The ranges lie within `size`. What is not in the page cache is requested all at once; then
-  /// `work_limit::before_waiting` may throw. False: the disk failed, or the file was truncated.
-  [[nodiscard]] bool read(std::span<const file_range> ranges) const;
+  std::uint64_t size() const override { return mapped_.size(); }
+  /// What is not in the page cache is requested all at once. False: the disk failed, or the file was truncated.
+  [[nodiscard]] bool read(std::span<const file_range> ranges) const override;
 
  private:
   direct_file(std::string path, std::string_view mapped, dev_t device, ino_t inode);

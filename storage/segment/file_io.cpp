@@ -11,26 +11,15 @@
 #include <cstring>
 #include <utility>
 
+#include "storage/format_gate.hpp"
 #include "storage/index/aligned_array.hpp"
 #include "storage/seal/guard.hpp"
 #include "storage/seal/sealed_file.hpp"
+#include "storage/segment/sealed_writer.hpp"
 #include "storage/segment/segment_format.hpp"
 
 namespace waggle {
 namespace {
-
-/// 0, or the errno of the write that failed. Retries what a signal or the kernel cut short.
-int write_all(int fd, std::string_view bytes, std::int64_t offset) {
-  while (!bytes.empty()) {
-    const auto n = ::pwrite(fd, bytes.data(), bytes.size(), offset);
-    if (n < 0 && errno == EINTR) continue;
-    if (n < 0) return errno;
-    if (n == 0) return ENOSPC;
-    bytes.remove_prefix(static_cast<std::size_t>(n));
-    offset += n;
-  }
-  return 0;
-}
 
 int sync_directory_of(const std::string& path) {
   const auto slash = path.find_last_of('/');
@@ -42,57 +31,10 @@ int sync_directory_of(const std::string& path) {
   return error;
 }
 
-/// A file that will be encrypted grows in memory: what was not sealed never reaches the disk. This is how its path begins.
-constexpr std::string_view in_memory = "/proc/self/fd/";
-
 /// Pages of this process's own; null when there is no room for them.
 void* own_pages(std::size_t size) {
   void* base = ::mmap(nullptr, size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
   return base == MAP_FAILED ? nullptr : base;
-}
-
-/// 0, or the errno of the read that failed; a file that ends too early is EIO.
-int read_all(int fd, char* to, std::size_t size, std::uint64_t offset) {
-  while (size > 0) {
-    const auto n = ::pread(fd, to, size, static_cast<off_t>(offset));
-    if (n < 0 && errno == EINTR) continue;
-    if (n <= 0) return n < 0 ? errno : EIO;
-    to += n;
-    size -= static_cast<std::size_t>(n);
-    offset += static_cast<std::uint64_t>(n);
-  }
-  return 0;
-}
-
-/// Writes `text` under the key of the owner of `path`, durably, to `to`.
-result<void> write_sealed(const std::string& path, const std::string& to, std::string_view text) {
-  const auto guard = guard_of(path);
-  const auto key = guard ? guard->keys->key_of(guard->owner) : result<secret_key>(failure(ec::internal_error));
-  if (!key) return key.error();
-  const auto& as = says_it_has_trailer(text) ? sealed_file::in_pages : sealed_file::in_large_pieces;
-  const auto head = sealed_file::new_head(as);
-  const auto cipher = sealed_file::cipher_of(*key, head, as);
-  const int fd = ::open(to.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0640);
-  if (fd < 0) return io_failure(errno, "create", to);
-  int error = write_all(fd, head, 0);
-  auto offset = static_cast<std::int64_t>(head.size());
-  std::string sealed;
-  const auto pieces = sealed_file::pieces_of(text.size(), as);
-  for (std::uint64_t n = 0; n < pieces && !error; ++n) {
-    const auto piece = text.substr(n * as.piece_bytes, as.piece_bytes);
-    const auto at = sealed.size();
-    sealed.resize(at + piece.size() + piece_cipher::tag_size);
-    if (!cipher->seal(n, n + 1 == pieces, piece, sealed.data() + at)) error = EIO;
-    if (error || (sealed.size() < sealed_file::piece_bytes && n + 1 < pieces)) continue;
-    error = write_all(fd, sealed, offset);
-    offset += static_cast<std::int64_t>(sealed.size());
-    sealed.clear();
-  }
-  if (!error && ::fsync(fd) != 0) error = errno;
-  ::close(fd);
-  if (!error) return {};
-  ::unlink(to.c_str());
-  return io_failure(error, "write", to);
 }
 }  // namespace
 
@@ -103,19 +45,29 @@ failure io_failure(int error, std::string_view act, const std::string& path) {
   return f;
 }
 
-durable_file::durable_file(std::string path) : path_(std::move(path)), temp_path_(path_ + ".tmp") {
-  const bool sealed = guard_of(path_).has_value();
-  fd_ = sealed ? ::memfd_create("segment", MFD_CLOEXEC) : ::open(temp_path_.c_str(), O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0640);
-  if (fd_ < 0)
-    fail(errno, "create");
-  else if (sealed)
-    temp_path_ = std::string(in_memory) + std::to_string(fd_);
+durable_file::durable_file(std::string path) : path_(std::move(path)), temp_path_(path_ + ".tmp"), is_sealed_(guard_of(path_).has_value()) {
+  fd_ = ::open(temp_path_.c_str(), O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0640);
+  if (fd_ < 0) fail(errno, "create");
 }
 
 durable_file::~durable_file() {
   if (fd_ < 0) return;
   ::close(fd_);
-  if (!committed_ && !temp_path_.starts_with(in_memory)) ::unlink(temp_path_.c_str());
+  if (!committed_) ::unlink(temp_path_.c_str());
+}
+
+void durable_file::begin_sealed(std::string_view first_bytes) {
+  if (!is_sealed_ || sealed_ || failed_) return;
+  const auto guard = guard_of(path_);
+  const auto key = guard ? guard->keys->key_of(guard->owner) : result<secret_key>(failure(ec::internal_error));
+  if (!key) {
+    failed_ = true;
+    error_ = key.error();
+    return;
+  }
+  // A follower may get a paged file before it learns that the upgrade is finalized.
+  const bool in_pages = format_gate::allows(format_gate::release_0_3) || says_it_has_trailer(first_bytes);
+  sealed_ = std::make_unique<sealed_writer>(fd_, *key, in_pages ? sealed_file::in_pages : sealed_file::in_large_pieces);
 }
 
 void durable_file::fail(int error, std::string_view act) {
@@ -125,8 +77,9 @@ void durable_file::fail(int error, std::string_view act) {
 }
 
 void durable_file::write(std::string_view bytes) {
+  begin_sealed(bytes);
   if (failed_) return;
-  if (const int error = write_all(fd_, bytes, static_cast<std::int64_t>(written_))) return fail(error, "write");
+  if (const int error = sealed_ ? sealed_->append(bytes) : write_all(fd_, bytes, written_)) return fail(error, "write");
   written_ += bytes.size();
 }
 
@@ -149,10 +102,16 @@ void durable_file::align(std::size_t alignment) {
   if (const auto excess = size() % alignment; excess != 0) append(std::string(alignment - excess, '\0'));
 }
 
+void durable_file::reserve(std::size_t bytes) {
+  begin_sealed(buffer_);
+  if (sealed_) sealed_->hold(size(), bytes);
+  append(std::string(bytes, '\0'));
+}
+
 void durable_file::overwrite(std::uint64_t offset, std::string_view bytes) {
   drain();
   if (failed_) return;
-  if (const int error = write_all(fd_, bytes, static_cast<std::int64_t>(offset))) fail(error, "write");
+  if (const int error = sealed_ ? sealed_->overwrite(offset, bytes) : write_all(fd_, bytes, offset)) fail(error, "write");
 }
 
 result<void> durable_file::flush() {
@@ -161,17 +120,19 @@ result<void> durable_file::flush() {
   return {};
 }
 
+result<void> durable_file::read(std::uint64_t offset, std::span<char> to) const {
+  const int error = sealed_ ? sealed_->read(offset, to) : read_all(fd_, to.data(), to.size(), offset);
+  return error ? io_failure(error, "read", temp_path_) : result<void>();
+}
+
+result<mapped_file> durable_file::map() const {
+  return is_sealed_ ? mapped_file::reserve_addresses(written_, temp_path_) : mapped_file::open(temp_path_);
+}
+
 result<void> durable_file::commit() {
   drain();
-  if (!failed_ && temp_path_.starts_with(in_memory)) {
-    const auto grown = mapped_file::open(temp_path_);
-    if (!grown) return grown.error();
-    const auto on_disk = path_ + ".tmp";
-    if (auto sealed = write_sealed(path_, on_disk, grown->bytes()); !sealed) return sealed;
-    temp_path_ = on_disk;
-  } else if (!failed_ && ::fsync(fd_) != 0) {
-    fail(errno, "fsync");
-  }
+  if (const int error = !failed_ && sealed_ ? sealed_->finish() : 0) fail(error, "write");
+  if (!failed_ && ::fsync(fd_) != 0) fail(errno, "fsync");
   if (!failed_ && ::rename(temp_path_.c_str(), path_.c_str()) != 0) fail(errno, "rename");
   if (failed_) return error_;
   committed_ = true;
@@ -258,21 +219,28 @@ result<mapped_file> mapped_file::open(const std::string& path) {
   if (!file->cipher_) return reserve(*file);
   void* base = own_pages(std::max<std::size_t>(size, 1));
   if (!base) return io_failure(ENOMEM, "read", path);
-  mapped_file text(base, *file, true);
+  mapped_file text(base, size, path, -1);
   if (const auto opened = file->unseal(0, sealed_file::pieces_of(size, *file->sealed_as_), static_cast<char*>(base)); !opened) return opened.error();
   ::mprotect(base, size, PROT_READ);
   return text;
 }
 
 result<mapped_file> mapped_file::reserve(const file_reader& file) {
+  if (file.cipher_) return reserve_addresses(file.size(), file.path_);
+  const void* base = file.size() == 0 ? nullptr : ::mmap(nullptr, file.size(), PROT_READ, MAP_SHARED, file.fd_, 0);
+  if (base == MAP_FAILED) return io_failure(errno, "map", file.path_);
+  return mapped_file(base, file.size(), file.path_, file.fd_);
+}
+
+result<mapped_file> mapped_file::reserve_addresses(std::uint64_t size, std::string path) {
   // The pages beyond the end of an empty file raise SIGBUS, which the guard handles.
-  const int fd = file.cipher_ ? ::memfd_create("unread", MFD_CLOEXEC) : file.fd_;
-  if (fd < 0) return io_failure(errno, "map", file.path_);
-  const void* base = file.size() == 0 ? nullptr : ::mmap(nullptr, file.size(), PROT_READ, MAP_SHARED, fd, 0);
+  const int fd = ::memfd_create("unread", MFD_CLOEXEC);
+  if (fd < 0) return io_failure(errno, "map", path);
+  const void* base = size == 0 ? nullptr : ::mmap(nullptr, size, PROT_READ, MAP_SHARED, fd, 0);
   const int error = errno;
-  if (file.cipher_) ::close(fd);
-  if (base == MAP_FAILED) return io_failure(error, "map", file.path_);
-  return mapped_file(base, file, false);
+  ::close(fd);
+  if (base == MAP_FAILED) return io_failure(error, "map", path);
+  return mapped_file(base, size, std::move(path), -1);
 }
 
 void mapped_file::release(std::string_view part) const {
@@ -302,8 +270,8 @@ result<void> mapped_file::check() const {
   return f;
 }
 
-mapped_file::mapped_file(const void* base, const file_reader& of, bool is_copy)
-    : base_(base), size_(of.size()), shows_file_(!of.cipher_), path_(of.path_), guard_(std::make_unique<mapping_guard>(bytes(), is_copy ? -1 : of.fd_)) {}
+mapped_file::mapped_file(const void* base, std::size_t size, std::string path, int fd)
+    : base_(base), size_(size), shows_file_(fd >= 0), path_(std::move(path)), guard_(std::make_unique<mapping_guard>(bytes(), fd)) {}
 
 mapped_file::mapped_file(mapped_file&& other) noexcept
     : base_(std::exchange(other.base_, nullptr)), size_(std::exchange(other.size_, 0)), shows_file_(other.shows_file_),

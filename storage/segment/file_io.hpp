@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -15,6 +16,9 @@ namespace waggle {
 
 /// Failure for an errno: out of room (ENOSPC, EDQUOT, EFBIG) is storage_full, ENOENT not_found, the rest io_error.
 failure io_failure(int error, std::string_view act, const std::string& path);
+
+class mapped_file;
+class sealed_writer;
 
 /// A file under construction: bytes go to `<path>.tmp`, `commit` makes them durable under `path`, the destructor
 /// removes what was not committed. Errors stick: after the first one every call does nothing and `commit` reports it.
@@ -29,22 +33,29 @@ class durable_file {
   /// Zero bytes up to the next multiple of `alignment`.
   void align(std::size_t alignment);
   std::uint64_t size() const { return written_ + buffer_.size(); }
-  /// Overwrites bytes that were appended before.
+  /// Appends zero bytes that can be overwritten.
+  void reserve(std::size_t bytes);
   void overwrite(std::uint64_t offset, std::string_view bytes);
-  /// Hands every appended byte to the kernel, so that a mapping of `temp_path()` shows them.
+  /// Before `read` and `map`.
   result<void> flush();
+  /// Any thread, while none writes.
+  result<void> read(std::uint64_t offset, std::span<char> to) const;
+  /// Of a file that is encrypted, only the addresses: see `mapped_file::reserve_addresses`.
+  result<mapped_file> map() const;
   /// fsync, rename over `path`, fsync of the directory.
   result<void> commit();
-  const std::string& temp_path() const { return temp_path_; }
 
  private:
   void write(std::string_view bytes);
   void drain();
+  void begin_sealed(std::string_view first_bytes);
   void fail(int error, std::string_view act);
   std::string path_, temp_path_;
   std::string buffer_;
   std::uint64_t written_ = 0;
   int fd_ = -1;
+  bool is_sealed_ = false;
+  std::unique_ptr<sealed_writer> sealed_;  ///< from the first bytes on
   bool committed_ = false;
   failure error_;
   bool failed_ = false;
@@ -84,8 +95,10 @@ class file_reader {
 class mapped_file {
  public:
   static result<mapped_file> open(const std::string& path);
-  /// Reads nothing. A sealed file gets only its addresses: to look at them marks the mapping as damaged.
+  /// Reads nothing. A sealed file gets only its addresses.
   static result<mapped_file> reserve(const file_reader& file);
+  /// To look at them marks the mapping as damaged.
+  static result<mapped_file> reserve_addresses(std::uint64_t size, std::string path);
   ~mapped_file();
   mapped_file(mapped_file&& other) noexcept;
   mapped_file& operator=(mapped_file&&) = delete;
@@ -105,7 +118,8 @@ class mapped_file {
   result<void> check() const;
 
  private:
-  mapped_file(const void* base, const file_reader& of, bool is_copy);
+  /// `fd`: the file that it shows, or -1.
+  mapped_file(const void* base, std::size_t size, std::string path, int fd);
   const void* base_;
   std::size_t size_;
   bool shows_file_;

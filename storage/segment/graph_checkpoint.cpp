@@ -8,6 +8,7 @@
 #include "base/checksum.hpp"
 #include "base/codec.hpp"
 #include "base/time_slice.hpp"
+#include "storage/index/readable_row.hpp"
 #include "storage/segment/file_io.hpp"
 
 namespace waggle {
@@ -46,7 +47,7 @@ std::string graph_checkpoint::header() const {
 }
 
 std::uint32_t graph_checkpoint::vector_checksum(std::size_t row) const {
-  return crc32c({reinterpret_cast<const char*>(of_.block.row(row)), of_.block.dimension * sizeof(float)});
+  return crc32c({reinterpret_cast<const char*>(readable_row(of_.block, row)), of_.block.dimension * sizeof(float)});
 }
 
 std::uint32_t graph_checkpoint::find_row(std::uint64_t seq, std::uint32_t checksum) const {

@@ -9,13 +9,12 @@
 #include "base/limits.hpp"
 #include "base/log.hpp"
 #include "base/time_slice.hpp"
-#include "storage/index/binary_codes.hpp"
 #include "storage/index/checked_graph.hpp"
 #include "storage/index/coded_bounds.hpp"
-#include "storage/index/graph_search.hpp"
 #include "storage/index/product_codes.hpp"
 #include "storage/index/spare_cores.hpp"
-#include "storage/index/vector_codes.hpp"
+#include "storage/payload/stored_column.hpp"
+#include "storage/segment/graph_codes.hpp"
 #include "storage/segment/paged_sections.hpp"
 #include "storage/segment/row_checksums.hpp"
 #include "storage/segment/segment_file.hpp"
@@ -81,7 +80,7 @@ class segment_checker {
   }
 
   result<void> check_finite(section kind, std::span<const float> values) const {
-    if (s_.paged_ && kind == section::vectors) return {};  // they were checked before the trailer was written
+    if (s_.paged_ && kind == section::vectors) return {};  // the writer has checked them
     constexpr std::size_t at_once = 1 << 18, block = 256;
     std::atomic<bool> finite{true};
     parallel_for(values.size(), at_once, [&](std::size_t, std::size_t first, std::size_t end) {
@@ -248,20 +247,9 @@ class segment_checker {
     if (v.measure == metric::manhattan) return {};
     const auto stored = layout_.find(section::product_codes);
     if (stored && !product_codes::fits(*stored, v)) return corrupt_segment("product_codes", "has a wrong size");
-    const auto consider = [&](std::unique_ptr<row_codes> codes) {
-      if (keep_order(*codes, *s_.graph_, v)) s_.codes_ = std::move(codes);
-    };
-    if (!s_.opens_as(s_.vectors_as_)) s_.vectors_as_ = encoding::sq8;
-    if (s_.vectors_as_ == encoding::pq) consider(std::make_unique<product_codes>(*stored, v.dimension));
-    if (s_.vectors_as_ == encoding::binary) consider(std::make_unique<binary_codes>(v));
-    if (!s_.codes_ && v.dimension <= vector_codes::dimension_max) {
-      auto codes = std::make_unique<vector_codes>(v);
-      codes->sketch(v.measure);
-      auto* bytes = codes.get();
-      consider(std::move(codes));
-      v.codes = s_.codes_.get();
-      if (v.codes && s_.vectors_as_ == encoding::none) bytes->add_four_bits(*s_.graph_, v);
-    }
+    auto chosen = choose_codes(v, *s_.graph_, s_.vectors_as_, stored);
+    s_.vectors_as_ = chosen.vectors_as;
+    s_.codes_ = std::move(chosen.codes);
     v.codes = s_.codes_.get();
     return {};
   }
@@ -417,8 +405,6 @@ encoding encoding_for(const vector_space& stored, encoding of_default, std::span
 result<void> segment::load(const std::string& path, byte_reader& stored_indexes) {
   if (!paged_) checksums_ = std::make_shared<const row_checksums>(layout_);
   if (auto sound = segment_checker(*this, stored_indexes).run(); !sound) return sound;
-  // As much as the payloads take on disk, and room for a few keys with a value of its own in each row.
-  constexpr std::size_t values_per_row_bytes = 128;
   const auto payload_of = [this](std::uint32_t number) {
     if (paged_) return paged_payload(number);
     checksums_->note_index_read();
@@ -426,7 +412,7 @@ result<void> segment::load(const std::string& path, byte_reader& stored_indexes)
   };
   const auto id_of = [this](std::uint32_t number) { return unread_row(number).id; };
   values_.emplace(static_cast<std::uint32_t>(rows()), payload_of,
-                  (whole_ ? whole_ : this)->payload_bytes_.size() + rows() * values_per_row_bytes, id_of);
+                  column_bytes_allowed((whole_ ? whole_ : this)->payload_bytes_.size(), rows()), id_of);
   encode_bounds(path);
   if (paged_) return take_stored_index(stored_indexes);
   check_graph(path);
@@ -441,28 +427,38 @@ result<std::shared_ptr<segment>> open_segment(const std::string& path, const sha
                                               const std::shared_ptr<block_cache>& blocks) {
   const auto file = open_segment_file(path, blocks);
   if (!file) return file.error();
-  const auto& h = file->containers.front().header;
+  return open_segment(*file, expected, measure, dimension, vectors_as, declared);
+}
+
+result<std::shared_ptr<segment>> open_segment(const segment_file& file, const shard_key& expected, metric measure, std::uint32_t dimension,
+                                              encoding vectors_as, std::span<const vector_space> declared) {
+  const auto& path = file.mapping->path();
+  const auto& h = file.containers.front().header;
   if (h.key != expected) return corrupt_segment("header", "belongs to another tenant, collection or shard");
   if (h.measure != measure) return corrupt_segment("header", "has another metric");
   if (h.dimension != dimension) return corrupt_segment("header", "has another dimension");
-  const auto& mapping = file->mapping;
-  byte_reader indexes(file->stored_indexes);
-  std::shared_ptr<segment> opened(new segment(mapping, file->paged, file->containers.front(), vectors_as));
+  const auto& mapping = file.mapping;
+  byte_reader indexes(file.stored_indexes);
+  std::shared_ptr<segment> opened(new segment(mapping, file.paged, file.containers.front(), vectors_as));
   if (auto loaded = opened->load(path, indexes); !loaded) return loaded.error();
-  for (const auto& part : std::span(file->containers).subspan(1)) {
+  for (const auto& part : std::span(file.containers).subspan(1)) {
     byte_reader r(part.find(section::space).value_or(std::string_view()));
     auto space = vector_codec::read_space(r);
     const bool is_default = is_default_space(space.name, space.layout);
     if (!r.done() || (is_default && (opened->has_default_column() || space.layout != default_layout(measure, dimension))))
       return corrupt_segment("space", "is malformed");
-    std::unique_ptr<segment> one(new segment(mapping, file->paged, part, encoding_for(space, vectors_as, declared)));
+    std::unique_ptr<segment> one(new segment(mapping, file.paged, part, encoding_for(space, vectors_as, declared)));
     one->whole_ = opened.get();
     one->space_ = std::move(space);
     if (auto loaded = one->load(path, indexes); !loaded) return loaded.error();
     if (is_default) opened->default_space_ = one.get();
     opened->spaces_.push_back(std::move(one));
   }
-  if (!indexes.done()) return corrupt_segment("trailer", "has more indexes than the file has graphs");
+  if (indexes.left() != 0) {
+    opened->values_->adopt(read_stored_columns(indexes));
+    for (const auto& space : opened->spaces_) space->values_->adopt(read_stored_columns(indexes));
+  }
+  if (!indexes.done()) return corrupt_segment("trailer", "has other indexes than the file has containers");
   mapping->guard().set_tag(segment_reads::tag_of(expected.owner, expected.collection));
   if (auto sound = mapping->check(); !sound) return sound.error();
   return opened;

@@ -28,6 +28,7 @@ class checked_graph;
 class coded_bounds;
 class paged_sections;
 class row_checksums;
+struct segment_file;
 
 /// Bytes of a segment that are or may be in memory, by what they serve.
 struct segment_bytes {
@@ -93,8 +94,8 @@ class segment final : public row_source, private named_vector_source {
   const row_checksums& checksums() const { return *checksums_; }
 
  private:
-  friend result<std::shared_ptr<segment>> open_segment(const std::string&, const shard_key&, metric, std::uint32_t, encoding,
-                                                       std::span<const vector_space>, const std::shared_ptr<block_cache>&);
+  friend result<std::shared_ptr<segment>> open_segment(const segment_file&, const shard_key&, metric, std::uint32_t, encoding,
+                                                       std::span<const vector_space>);
   friend class segment_checker;
   segment(std::shared_ptr<const mapped_file> file, std::shared_ptr<const paged_sections> paged, segment_layout layout, encoding vectors_as)
       : file_(std::move(file)), paged_(std::move(paged)), layout_(std::move(layout)), vectors_as_(vectors_as) {}
@@ -153,6 +154,8 @@ class segment final : public row_source, private named_vector_source {
 result<std::shared_ptr<segment>> open_segment(const std::string& path, const shard_key& expected, metric measure,
                                               std::uint32_t dimension, encoding vectors_as = encoding::none,
                                               std::span<const vector_space> declared = {}, const std::shared_ptr<block_cache>& blocks = nullptr);
+result<std::shared_ptr<segment>> open_segment(const segment_file& file, const shard_key& expected, metric measure, std::uint32_t dimension,
+                                              encoding vectors_as, std::span<const vector_space> declared);
 /// From now on, in this process: what is opened stays resident. Where the system refuses that, a warning is logged. Any thread.
 void lock_segments_in_memory();
 

@@ -1,6 +1,7 @@
 #include "storage/segment/segment_file.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cstring>
 #include <utility>
 
@@ -16,7 +17,23 @@ bool stays_on_disk(section kind) {
          kind == section::graph_level0;
 }
 
-result<segment_outline> read_outline_at(const file_reader& file, std::uint64_t offset) {
+/// What `paged_opener` needs of a `file_reader`.
+struct source_reader {
+  std::uint64_t size() const { return source->size(); }
+  result<std::string> read(std::uint64_t offset, std::uint64_t length) const {
+    if (offset > size() || length > size() - offset) return corrupt_segment("header", "points behind the file's end");
+    std::string bytes(length, '\0');
+    if (!source->read(std::array{file_range{offset, bytes}})) return failure(ec::io_error);
+    return bytes;
+  }
+  std::shared_ptr<const byte_source> source;
+};
+
+const file_reader& blocks_in(const file_reader& file) { return file; }
+std::shared_ptr<const byte_source> blocks_in(const source_reader& file) { return file.source; }
+
+template <class File>
+result<segment_outline> read_outline_at(const File& file, std::uint64_t offset) {
   if (offset > file.size() || file.size() - offset < segment_header_bytes)
     return corrupt_segment("header", "file is shorter than its header");
   const auto header = file.read(offset, segment_header_bytes);
@@ -35,12 +52,13 @@ result<segment_file> map_segment_file(const std::string& path) {
   return segment_file{std::make_shared<const mapped_file>(std::move(*mapping)), std::move(*containers), nullptr, {}};
 }
 
+template <class File>
 class paged_opener {
  public:
-  explicit paged_opener(const file_reader& file) : file_(file) {}
+  explicit paged_opener(const File& file) : file_(file) {}
 
-  result<segment_file> open(const segment_outline& first, const std::shared_ptr<block_cache>& cache) {
-    auto mapping = mapped_file::reserve(file_);
+  result<segment_file> open(const segment_outline& first, result<mapped_file> mapping,
+                            const std::shared_ptr<block_cache>& cache) {
     if (!mapping) return mapping.error();
     opened_.mapping = std::make_shared<const mapped_file>(std::move(*mapping));
     if (const auto added = add_container(first); !added) return added.error();
@@ -56,7 +74,8 @@ class paged_opener {
     if (!bytes) return bytes.error();
     auto trailer = decode_trailer(std::move(*bytes), offset_);
     if (!trailer) return trailer.error();
-    auto blocks = block_reader::of(file_, std::move(trailer->block_checksums), offset_, first.header.key.owner, cache);
+    result<std::unique_ptr<block_reader>> blocks =
+        block_reader::of(blocks_in(file_), std::move(trailer->block_checksums), offset_, first.header.key.owner, cache);
     if (!blocks) return blocks.error();
     opened_.paged = std::make_shared<const paged_sections>(opened_.mapping, std::move(*blocks), std::move(resident_));
     opened_.stored_indexes = std::move(trailer->indexes);
@@ -93,7 +112,7 @@ class paged_opener {
     return bytes;
   }
 
-  const file_reader& file_;
+  const File& file_;
   segment_file opened_;
   std::vector<aligned_array<char>> resident_;
   std::uint64_t offset_ = 0;  ///< of the container that is being read; then of the trailer
@@ -113,7 +132,43 @@ result<segment_file> open_segment_file(const std::string& path, const std::share
       return sound.error();
     blocks->clear_suspicion(path);
   }
-  return paged_opener(*file).open(*first, blocks);
+  return paged_opener(*file).open(*first, mapped_file::reserve(*file), blocks);
+}
+
+result<segment_file> open_segment_file(const std::shared_ptr<const byte_source>& source, const std::string& name,
+                                       const std::shared_ptr<block_cache>& blocks) {
+  const source_reader file{source};
+  const auto first = read_outline_at(file, 0);
+  if (!first) return first.error();
+  if (!first->header.has_trailer) return corrupt_segment("trailer", "is missing");
+  return paged_opener(file).open(*first, mapped_file::reserve_addresses(file.size(), name), blocks);
+}
+
+result<std::vector<file_extent>> extents_read_by_opening(const file_reader& file) {
+  constexpr std::uint64_t gap_bytes_min = std::uint64_t{64} << 10;  // a smaller one is not worth another read
+  constexpr std::uint64_t text_bytes_max = std::uint64_t{2} << 20;
+  std::vector<file_extent> extents;
+  std::uint64_t begin = 0;
+  for (std::uint64_t at = 0, containers = 1; containers > 0; --containers) {
+    const auto outline = read_outline_at(file, at);
+    if (!outline) return outline.error();
+    if (at == 0 && !outline->header.has_trailer) return extents;
+    containers += outline->header.spaces;
+    // Without a graph, opening computes the codes of the vectors.
+    const bool has_graph = outline->table.find(section::graph_header) != nullptr;
+    for (const auto& entry : std::span(outline->table.entries).first(outline->table.count)) {
+      if (!stays_on_disk(entry.kind) || entry.size < gap_bytes_min || (entry.kind == section::vectors && !has_graph))
+        continue;
+      // Opening reads the terms, in several steps.
+      if (entry.kind == section::text && entry.size <= text_bytes_max) continue;
+      const auto first = at + entry.offset;
+      extents.push_back({begin, first - begin});
+      begin = first + entry.size;
+    }
+    at = aligned_offset(at + outline->bytes);
+  }
+  extents.push_back({begin, file.size() - begin});
+  return extents;
 }
 
 bool can_be_paged(const std::string& path) {

@@ -11,6 +11,7 @@
 namespace waggle {
 
 class block_cache;
+class byte_source;
 class paged_sections;
 
 struct segment_file {
@@ -23,6 +24,16 @@ struct segment_file {
 /// With `blocks`, a file that has a trailer is paged: only its resident sections and its trailer are read and verified,
 /// unless the cache suspects it. Errors: not_found, io_error, corrupt_data.
 result<segment_file> open_segment_file(const std::string& path, const std::shared_ptr<block_cache>& blocks);
+
+/// The same for a file with a trailer that is not on this disk. `name` is for the log.
+result<segment_file> open_segment_file(const std::shared_ptr<const byte_source>& source, const std::string& name,
+                                       const std::shared_ptr<block_cache>& blocks);
+
+struct file_extent {
+  std::uint64_t offset = 0, size = 0;
+};
+/// What opening it as a paged segment reads, ascending; none if it has no trailer.
+result<std::vector<file_extent>> extents_read_by_opening(const file_reader& file);
 
 /// False also if it cannot be read.
 bool can_be_paged(const std::string& path);

@@ -1,10 +1,12 @@
 #include "storage/segment/segment_trailer.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/checksum.hpp"
 #include "base/codec.hpp"
 #include "base/time_slice.hpp"
+#include "storage/segment/file_io.hpp"
 #include "storage/segment/segment_format.hpp"
 
 namespace waggle {
@@ -18,15 +20,21 @@ std::uint64_t bytes_after_indexes(std::uint64_t offset) {
 
 }  // namespace
 
-std::string encode_trailer(std::string indexes, std::string_view before) {
-  constexpr std::size_t blocks_per_slice = 64;
+result<void> append_trailer(durable_file& file, std::string indexes) {
+  constexpr std::uint64_t bytes_per_slice = 64 * segment_block_bytes;
+  if (auto flushed = file.flush(); !flushed) return flushed;
   byte_writer out(indexes);
-  for (std::uint64_t block = 0; block < blocks_before(before.size()); ++block) {
-    if (block % blocks_per_slice == 0) end_slice_if_over();
-    out.fixed(crc32c(before.substr(block * segment_block_bytes, segment_block_bytes)));
+  std::string blocks;
+  for (std::uint64_t offset = 0; offset < file.size(); offset += blocks.size()) {
+    end_slice_if_over();
+    blocks.resize(std::min(bytes_per_slice, file.size() - offset));
+    if (auto read = file.read(offset, blocks); !read) return read;
+    for (std::size_t at = 0; at < blocks.size(); at += segment_block_bytes)
+      out.fixed(crc32c(std::string_view(blocks).substr(at, segment_block_bytes)));
   }
   out.fixed(checksum_of(indexes));
-  return indexes;
+  file.append(indexes);
+  return {};
 }
 
 result<void> check_trailer(std::string_view bytes, std::uint64_t offset) {

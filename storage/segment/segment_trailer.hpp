@@ -1,6 +1,6 @@
 #pragma once
 // What follows the containers of a segment file of version 3: its stored indexes, and a checksum for each block before
-// it (docs/internals/formats/segment.md). Pure; any thread.
+// it (docs/internals/formats/segment.md). Any thread.
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -9,6 +9,8 @@
 #include "base/error.hpp"
 
 namespace waggle {
+
+class durable_file;
 
 inline constexpr std::size_t segment_block_bytes = 4096;
 /// The trailer ends with the checksum of its other bytes, which is computed like a section's.
@@ -19,8 +21,8 @@ struct segment_trailer {
   std::vector<std::uint32_t> block_checksums;
 };
 
-/// `before`: all bytes of the file up to the trailer.
-std::string encode_trailer(std::string indexes, std::string_view before);
+/// Reads all of `file`, which ends where the trailer begins.
+result<void> append_trailer(durable_file& file, std::string indexes);
 /// `bytes` reach from `offset` to the end of the file. Errors: corrupt_data.
 result<void> check_trailer(std::string_view bytes, std::uint64_t offset);
 result<segment_trailer> decode_trailer(std::string bytes, std::uint64_t offset);

@@ -1,11 +1,14 @@
 #include "storage/segment/segment_writer.hpp"
 
+#include <cmath>
 #include <filesystem>
 
 #include "base/log.hpp"
 #include "base/time_slice.hpp"
 #include "storage/index/graph_build.hpp"
 #include "storage/index/product_codes.hpp"
+#include "storage/payload/stored_column.hpp"
+#include "storage/segment/written_vectors.hpp"
 #include "storage/vector_codec.hpp"
 #include "storage/seal/guard.hpp"
 #include "storage/segment/file_io.hpp"
@@ -33,7 +36,7 @@ class writer {
   writer(const std::string& path, const segment_plan& plan, std::span<const picked_row> rows,
          const std::atomic<bool>& cancel)
       : file_(path), directory_(std::filesystem::path(path).parent_path()), plan_(plan), rows_(rows), cancel_(cancel) {
-    file_.append(std::string(segment_header_bytes, '\0'));
+    file_.reserve(segment_header_bytes);
   }
 
   result<void> run() {
@@ -44,7 +47,7 @@ class writer {
     write_payloads();
     if (column) write_vectors();
     write_sparse();
-    write_text();
+    if (auto done = write_text(); !done) return done;
     segment_header header{plan_.key, plan_.measure, plan_.dimension, rows_.size(), plan_.range};
     header.extended = !column || !spaces.empty() || plan_.measure == metric::manhattan || plan_.paged_as;
     header.spaces = static_cast<std::uint32_t>(spaces.size());
@@ -54,6 +57,7 @@ class writer {
     const segment_outline first{header, table_, file_.size()};
     for (const auto& space : spaces)
       if (auto done = write_space(space); !done) return done;
+    if (plan_.paged_as && !plan_.payload_indexes.empty()) store_payload_indexes(first.table, spaces);
     if (cancel_) return failure(ec::shutting_down);
     if (plan_.paged_as)
       if (auto done = write_trailer(first); !done) return done;
@@ -66,28 +70,42 @@ class writer {
     file_.overwrite(container_at_, encode_header(header, table_, file_.size() - container_at_));
   }
 
-  /// What has been written is a file of version 2. Opening that verifies it, and computes what the trailer stores.
-  result<std::string> compute_indexes() {
-    if (!has_index_) return std::string();
-    if (auto done = file_.flush(); !done) return done.error();
-    const auto opened = open_segment(file_.temp_path(), plan_.key, plan_.measure, plan_.dimension, *plan_.paged_as, plan_.indexed);
-    if (!opened) return opened.error();
-    auto indexes = encode_stored_indexes(**opened);
-    if (auto sound = (*opened)->mapping().check(); !sound) return sound.error();
-    return indexes;
+  void store_payload_indexes(const section_table& first, const std::vector<space_rows>& spaces) {
+    row_fields current;
+    const auto store = [&](std::span<const picked_row> rows) {
+      const payload_of_row payload = [&](std::uint32_t i) {
+        current = rows[i].source->partial_row(rows[i].number, row_parts::payload);
+        return current.payload;
+      };
+      const auto bytes_max = column_bytes_allowed(first.find(section::payload_bytes)->size, rows.size());
+      write_stored_columns(indexes_, plan_.payload_indexes, static_cast<std::uint32_t>(rows.size()), payload, bytes_max, cancel_);
+    };
+    store(rows_);
+    for (const auto& space : spaces) store(rows_with(space.entries, [](const space_rows::entry& e) { return e.seq; }));
+  }
+
+  /// `items` ascend by `seq_of`.
+  template <class Items, class Seq>
+  std::vector<picked_row> rows_with(const Items& items, Seq seq_of) const {
+    std::vector<picked_row> found;
+    for (const auto& r : rows_)
+      if (found.size() < items.size() && r.source->keys(r.number).seq.value == seq_of(items[found.size()])) found.push_back(r);
+    return found;
   }
 
   result<void> write_trailer(segment_outline first) {
-    auto indexes = compute_indexes();
-    if (!indexes) return indexes.error();
+    // Opening a paged file does not read them.
+    if (!all_finite_) return corrupt_segment("vectors", "holds a number that is not finite");
     first.header.has_trailer = true;
     file_.overwrite(0, encode_header(first.header, first.table, first.bytes));
     file_.align(segment_alignment);
-    if (auto done = file_.flush(); !done) return done;
-    const auto written = mapped_file::open(file_.temp_path());
-    if (!written) return written.error();
-    file_.append(encode_trailer(std::move(*indexes), written->bytes()));
-    return written->check();
+    return append_trailer(file_, std::move(index_bytes_));
+  }
+
+  std::string_view vector_bytes(const row_source& source, std::span<const float> unread) {
+    const auto values = source.read_floats(unread, floats_);
+    if (plan_.paged_as) all_finite_ &= std::ranges::all_of(values, [](float x) { return std::isfinite(x); });
+    return bytes_of(values);
   }
 
   result<void> write_space(const space_rows& rows) {
@@ -101,7 +119,7 @@ class writer {
     file_.align(segment_alignment);
     container_at_ = file_.size();
     table_ = {};
-    file_.append(std::string(segment_header_bytes, '\0'));
+    file_.reserve(segment_header_bytes);
     std::string declaration;
     byte_writer w(declaration);
     vector_codec::write_space(w, rows.space);
@@ -115,7 +133,7 @@ class writer {
         for (const entry& e : rows.entries) out(bytes_of(at += e.values.size()));
       });
     if (sparse) each(section::sparse_indices, [](auto&& out, const entry& e) { out(bytes_of(e.indices)); });
-    each(sparse ? section::sparse_values : section::vectors, [this](auto&& out, const entry& e) { out(bytes_of(e.source->read_floats(e.values, floats_))); });
+    each(sparse ? section::sparse_values : section::vectors, [this](auto&& out, const entry& e) { out(vector_bytes(*e.source, e.values)); });
     if (layout.kind == vector_kind::dense && layout.measure == metric::cosine)
       each(section::inverse_norms, [this](auto&& out, const entry& e) { out(bytes_of(inverse_norm(e.source->read_floats(e.values, floats_)))); });
     const segment_header header{plan_.key, layout.measure, layout.dimension, rows.entries.size(), plan_.range, true};
@@ -186,7 +204,7 @@ class writer {
 
   void write_vectors() {
     write_section(section::vectors, [&](auto&& out) {
-      for (const auto& r : rows_) out(bytes_of(r.source->read_floats(r.source->keys(r.number).vector, floats_)));
+      for (const auto& r : rows_) out(vector_bytes(*r.source, r.source->keys(r.number).vector));
     });
     if (plan_.measure != metric::cosine) return;
     write_section(section::inverse_norms, [&](auto&& out) {
@@ -203,10 +221,16 @@ class writer {
     write_each(section::sparse_values, [](const row_fields& r) { return bytes_of(r.sparse.values); });
   }
 
-  void write_text() {
+  result<void> write_text() {
     const auto postings = text_section(plan_, rows_, cancel_);
-    has_index_ = !postings.empty();
-    if (!postings.empty()) write_section(section::text, [&](auto&& out) { out(postings); });
+    if (cancel_) return failure(ec::shutting_down);
+    if (postings.empty()) return {};
+    write_section(section::text, [&](auto&& out) { out(postings); });
+    if (!plan_.paged_as) return {};
+    const auto view = postings_view::open(std::as_bytes(std::span(postings)));
+    if (!view) return view.error();
+    view->write_notes(indexes_);
+    return {};
   }
 
   result<graph_data> build_with_checkpoints(const graph_checkpoint::subject& of, const earlier_graph* earlier) {
@@ -224,25 +248,14 @@ class writer {
     return build_graph(of.block, of.params, cancel_, earlier, {plan_.checkpoint_rows, save});
   }
 
-  /// Builds over the vectors where they already lie in the file, so that a large merge needs no second copy in memory.
   result<void> write_graph(const segment_header& of, const vector_space& space, const earlier_graph* earlier, bool with_codes) {
     if (of.rows == 0) return {};
-    has_index_ = true;
-    if (auto done = file_.flush(); !done) return done;
     for (const auto* source : plan_.sources) source->drop_pages();
-    auto written = mapped_file::open(file_.temp_path());
-    if (!written) return written.error();
-    const auto at = [&](section kind) -> const float* {
-      const auto* entry = table_.find(kind);
-      return entry ? reinterpret_cast<const float*>(written->bytes().data() + container_at_ + entry->offset) : nullptr;
-    };
-    vector_block block;
-    block.data = at(section::vectors);
-    block.inverse_norms = at(section::inverse_norms);
-    block.count = of.rows;
-    block.dimension = of.dimension;
-    block.measure = of.measure;
-    const std::span seqs(reinterpret_cast<const std::uint64_t*>(at(section::seqs)), block.count);
+    const auto opened = written_vectors::open(file_, container_at_, table_, of, plan_.paged_as.has_value());
+    if (!opened) return opened.error();
+    const auto& written = *opened;
+    const auto& block = written->block();
+    const auto seqs = written->seqs();
     const auto reused = plan_.reuse ? plan_.reuse->find(space, seqs, block) : std::nullopt;
     auto graph = build_with_checkpoints({plan_.key, space.name, space.hnsw, seqs, block}, reused ? &*reused : earlier);
     if (!graph) return graph.error();
@@ -251,10 +264,19 @@ class writer {
     write_section(section::graph_level0, [&](auto&& out) { out(bytes_of(parts.level0)); });
     write_section(section::graph_upper_offsets, [&](auto&& out) { out(bytes_of(parts.upper_offsets)); });
     write_section(section::graph_upper, [&](auto&& out) { out(bytes_of(parts.upper)); });
-    if (!with_codes || of.measure == metric::manhattan) return written->check();
-    const auto codes = product_codes::encode(block, cancel_);
-    if (!codes) return codes.error();
-    write_section(section::product_codes, [&](auto&& out) { out(*codes); });
+    std::optional<std::string> codes;
+    if (with_codes && of.measure != metric::manhattan) {
+      auto encoded = product_codes::encode(block, cancel_);
+      if (!encoded) return encoded.error();
+      codes = std::move(*encoded);
+      write_section(section::product_codes, [&](auto&& out) { out(*codes); });
+    }
+    if (plan_.paged_as) {
+      const auto rows = rows_with(seqs, std::identity());
+      const auto id_of = [&rows](std::uint32_t i) { return rows[i].source->keys(rows[i].number).id; };
+      write_stored_index(indexes_, graph->view(), block, encoding_for(space, *plan_.paged_as, plan_.indexed), codes,
+                         [&id_of](std::uint32_t a, std::uint32_t b) { return id_of(a) < id_of(b); });
+    }
     return written->check();
   }
 
@@ -268,7 +290,9 @@ class writer {
   static constexpr std::size_t pieces_between_slices = 16;
   std::size_t pieces_ = 0;
   std::vector<float> floats_;  ///< of a row of a paged source
-  bool has_index_ = false;
+  bool all_finite_ = true;
+  std::string index_bytes_;  ///< of the trailer
+  byte_writer indexes_{index_bytes_};
 };
 
 }  // namespace

@@ -8,6 +8,7 @@
 
 #include "base/error.hpp"
 #include "storage/index/encoding.hpp"
+#include "storage/payload/declared_index.hpp"
 #include "storage/segment/row_source.hpp"
 #include "storage/segment/segment_format.hpp"
 #include "storage/segment/text_section.hpp"
@@ -44,10 +45,13 @@ struct segment_plan {
   std::span<const indexed_text> texts = {};  ///< of any of the rows' sources
   /// Set: the file gets a trailer, so that it can be paged, with these codes for the default vector and those of `indexed` for the others.
   std::optional<encoding> paged_as = std::nullopt;
+  std::span<const declared_index> payload_indexes = {};  ///< are stored in the trailer
 };
 
 /// Whether files in this directory are encrypted, and so are held on the heap.
 bool holds_files_in_memory(const std::string& directory);
+/// What the build of an encrypted file with a trailer keeps decrypted, of so many bytes of vectors.
+std::uint64_t build_cache_bytes(std::uint64_t vector_bytes);
 
 /// Rows by ascending seq, whose default vectors have one dimension and metric. The file appears under `path` whole and durable, or not at
 /// all. The same rows and plan give the same bytes, unless a graph continues from a checkpoint. Errors: storage_full, io_error, shutting_down (cancelled).

@@ -5,7 +5,8 @@
 #include "storage/index/binary_codes.hpp"
 #include "storage/index/product_codes.hpp"
 #include "storage/index/vector_codes.hpp"
-#include "storage/segment/segment.hpp"
+#include "storage/segment/graph_codes.hpp"
+#include "storage/segment/segment_format.hpp"
 
 namespace waggle {
 namespace {
@@ -86,28 +87,21 @@ checked_graph::calibration read_calibration(byte_reader& in) {
   return found;
 }
 
-void write_stored_index(byte_writer& out, const segment& part) {
-  if (part.graph() == nullptr) return;
-  write_encoding(out, part.vectors_as());
-  write_codes(out, part.vectors().codes);
-  const auto* packed = part.graph()->packed;
-  if (packed != nullptr)
-    out.text(packed->stored());
-  else
-    out.text(packed_links(*part.graph()).stored());
-  write_duplicates(out, part.checked()->duplicates());
-  write_calibration(out, part.checked()->calibrated());
-}
-
 }  // namespace
 
-std::string encode_stored_indexes(const segment& whole) {
-  std::string bytes;
-  byte_writer out(bytes);
-  if (whole.text() != nullptr) whole.text()->write_notes(out);
-  write_stored_index(out, whole);
-  for (const auto& space : whole.spaces()) write_stored_index(out, *space);
-  return bytes;
+void write_stored_index(byte_writer& out, const graph_view& graph, vector_block block, encoding vectors_as,
+                        std::optional<std::string_view> product_section,
+                        const std::function<bool(std::uint32_t, std::uint32_t)>& id_before) {
+  const auto chosen = choose_codes(block, graph, vectors_as, product_section);
+  block.codes = chosen.codes.get();
+  duplicate_rows duplicates(block);
+  duplicates.sort_groups(id_before);
+  const checked_graph checked(graph, block, std::move(duplicates));
+  write_encoding(out, chosen.vectors_as);
+  write_codes(out, block.codes);
+  out.text(packed_links(graph).stored());
+  write_duplicates(out, checked.duplicates());
+  write_calibration(out, checked.calibrated());
 }
 
 result<stored_index> read_stored_index(byte_reader& in, const graph_view& graph, const vector_block& block,

@@ -1,6 +1,7 @@
 #pragma once
 // What opening a segment otherwise computes from all of its vectors. A file of version 3 stores it for each graph, in
 // the order of the containers (docs/internals/formats/segment.md). Blocking; any thread.
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -13,8 +14,6 @@
 
 namespace waggle {
 
-class segment;
-
 struct stored_index {
   encoding vectors_as = encoding::none;  ///< as it was asked for; the codes may be finer
   std::unique_ptr<row_codes> codes;      ///< null: none keep the order
@@ -23,8 +22,10 @@ struct stored_index {
   checked_graph::calibration calibration;
 };
 
-/// They follow the notes of its postings. `whole` was opened without paging.
-std::string encode_stored_indexes(const segment& whole);
+/// Computes one. `id_before` orders the rows that have the same vector.
+void write_stored_index(byte_writer& out, const graph_view& graph, vector_block block, encoding vectors_as,
+                        std::optional<std::string_view> product_section,
+                        const std::function<bool(std::uint32_t, std::uint32_t)>& id_before);
 
 /// Reads the next one, and neither the vectors of `block` nor level 0 of `graph`. `product_section` outlives the codes.
 /// Errors: corrupt_data.

@@ -85,6 +85,7 @@ result<bool> build_job::write(const std::string& path, built_segment& built, con
   plan.texts = texts;
   plan.reuse = &reuse;
   if (spills ? pages_spills(config_) : writes_paged_files(config_)) plan.paged_as = config_.vectors_as;
+  plan.payload_indexes = config_.indexes;
   const auto written = write_segment(path, plan, rows, cancel);
   auto lenders = donors_;
   std::erase_if(lenders, [&reuse](const source& donor) { return !donor.run->file() || !reuse.used(*donor.run->file()); });

@@ -44,11 +44,11 @@ class Template:
             else:
                 make(settings | ({"hub.tenant_isolation": "storage"} if shape == "databases" else {})).start()
             self.world = World(hub, self.nodes[0])
-            self._fill(stored_once=shape != "encrypted")
+            self._fill()
             for node in self.nodes:
                 assert node.stop() == 0
 
-    def _fill(self, stored_once):
+    def _fill(self):
         rng = random.Random(1)
         acme, birch = (Tenant(lambda who=who: self.world.client(who), {}, rng, True) for who in ("acme", "birch"))
         birch.create(40)
@@ -59,8 +59,7 @@ class Template:
             time.sleep(0.5)
             return all(any(link.with_suffix(".parity").exists() for link in links(node)) for node in self.nodes)
 
-        if stored_once:
-            Cluster.wait_until(has_parity_everywhere, 180)
+        Cluster.wait_until(has_parity_everywhere, 180)
         acme.upsert([f"fresh{n}" for n in range(20)])
         self.backup = acme.call("POST", "/hub/backups", {"name": "before", "format": "native"})["backup"]["id"]
         self.points = {"acme": acme.points, "birch": birch.points}

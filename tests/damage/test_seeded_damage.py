@@ -21,7 +21,7 @@ KINDS = {
     "single": COMMON,
     "databases": ["vectors", *TENANT_STORE],
     "cluster": COMMON,
-    "encrypted": ["keys", "segment", "table"],
+    "encrypted": ["keys", "segment", "table", "vectors", "parity"],
 }
 QUICK = [
     ("single", "vectors", "zero", "stopped"),

@@ -5,7 +5,8 @@ import contextlib
 import pytest
 
 from cluster_nodes import Cluster
-from shared_vectors import check, fill, links, wait_until_shared
+from disk_usage import stored_bytes
+from shared_vectors import RAW_BYTES, check, fill, links, wait_until_shared
 from test_encryption import Place
 
 
@@ -16,6 +17,27 @@ def files_with(node, row):
             if row.tobytes()[:64] in path.read_bytes():
                 found.append(path)
     return found
+
+
+def test_encrypted_vectors_are_stored_once_and_erased(start_world, tmp_path):
+    at = Place(start_world, tmp_path, **{"backup.backup_dir": tmp_path / "backups"})
+    world = at.world
+    rows = fill(world.client("acme"))
+    wait_until_shared(at.node)
+    Cluster.wait_until(lambda: stored_bytes(at.node) < 1.2 * RAW_BYTES, 120)
+    assert files_with(at.node, rows[7]) == []
+    at.node.kill9()
+    (segment,) = at.home("acme").rglob("*.segment")
+    with segment.open("r+b") as file:
+        file.write(bytes(200_000))  # with the salt of its key
+    at.node.start()
+    check(world.client("acme"), rows)
+    assert at.node.logged("damaged vectors were recovered from parity")
+    backup = world.client("acme").ok("POST", "/hub/backups", {"name": "daily", "format": "native"})["backup"]
+    world.service().ok("POST", "/hub/tenant/cleanup", {"tenant_id": world.users["acme"], "confirm": True})
+    Cluster.wait_until(lambda: not list(at.data_dir.glob("*/kv/shard-*")) and not at.home("acme").exists())
+    world.client("acme").ok("POST", "/hub/backups/restore", {"backup_id": backup["id"]})
+    check(world.client("acme"), rows)
 
 
 @pytest.mark.parametrize("layout", ["collection", "storage"])
@@ -55,6 +77,8 @@ def test_conversion_and_encryption(start_world, tmp_path):
     at.node.settings.update({"tenancy.encryption.enabled": "true", "tenancy.encryption.key_file": str(at.key_file)})
     at.node.start()
     check(at.world.client("acme"), rows)
-    Cluster.wait_until(lambda: not links(at.node))
+    at.world.client("acme").seal("docs")
+    wait_until_shared(at.node)
+    assert files_with(at.node, rows[7]) == []
     at.node.restart()
     check(at.world.client("acme"), rows)

@@ -120,3 +120,25 @@ def test_it_moves_to_another_group_without_the_bucket(start_world, mock_bucket):
     assert tenant.tier() == "bucket" and not mock_bucket.requests
     assert tenant.points() == before
     world.wait_until_bucket_is_empty()
+
+
+def test_an_offload_that_a_new_leader_abandons_is_begun_again(start_world, mock_bucket):
+    world = start_world(mock_bucket, nodes=3)
+    tenant = world.tenant()
+    tenant.fill()
+    before = tenant.points()
+    leader = world.cluster.leader_of(tenant.id)
+    successor = world.operator(next(node for node in world.nodes if node is not leader))
+    handover = {"replica_id": successor.ok("GET", "/cluster/role")["node_id"], "tenant_id": tenant.id}
+
+    def hand_over(method, path):
+        if method == "GET" and "?" not in path:  # the object is being verified
+            mock_bucket.after = lambda *_: None
+            Cluster.wait_until(lambda: successor.post("/cluster/failover", handover).status == 200)
+            Cluster.wait_until(lambda: not mock_bucket.objects())
+
+    mock_bucket.after = hand_over
+    first = world.operator(leader).ok("POST", f"/hub/tenant/{tenant.id}/offload")
+    assert (first["done"], first["collections"][0]["tier"]) == (False, "disk")
+    tenant.offload()
+    assert tenant.points() == before

@@ -1,5 +1,7 @@
 """A tenant moves to the bucket and back, and cannot tell."""
 
+import re
+import subprocess
 import time
 from concurrent.futures import ThreadPoolExecutor
 
@@ -8,10 +10,12 @@ import pytest
 
 from backup_steps import new_master_key
 from cluster_nodes import Cluster
+from cluster_world import INBOUND_SECRET
 from cypher_client import Cypher
 from disk_collections import embeddings, metric, packed, upsert
 from disk_usage import stored_bytes
 from mock_hub import bearer
+from node import built
 from qdrant_routes import Qdrant
 from vector_oracle import COLLECTION, check_searches, check_stored, random_points
 
@@ -211,6 +215,22 @@ def test_only_operators_move_tenants(world):
     assert other.search(np.ones(32, "<f4")).code == "COLLECTION_NOT_FOUND" and tenant.tier() == "bucket"
     reader = world.node.client(headers=bearer(world.hub.key(tenant.id, "READ_ONLY")))
     assert len(tenant.hits(np.ones(32, "<f4"), client=reader)) == 10
+
+
+def test_the_commands(world):
+    tenant = world.tenant()
+    tenant.fill()
+    tenant.client().ok("POST", "/collections", {"name": "none", "dimension": 4})
+
+    def run(*words):
+        command = [built("tools/wagglectl/wagglectl"), "--endpoint", f"http://127.0.0.1:{world.node.port}", "tenant"]
+        environment = {"HIVEHUB_INBOUND_SERVICE_SECRET": INBOUND_SECRET}
+        return subprocess.run([*command, *words], env=environment, capture_output=True, text=True, check=True).stdout
+
+    assert re.search(r"docs +bucket +300", run("offload", tenant.id))
+    assert re.search(r"none +disk .*It has no points", run("tiers", tenant.id))
+    assert "OFFLOADED" in run("list")
+    assert re.search(r"docs +disk +300", run("onload", tenant.id))
 
 
 def test_requests_beside_offloads_lose_nothing(world):

@@ -19,6 +19,8 @@ class BucketProxy:
         self.delay = 0.0
         self.fault = None  # "error": status 503; "silence": no answer while it lasts; "flip": a changed bit in each GET
         self.requests = []
+        self.range_bytes_max = None  # a GET of more gets no answer while this is set
+        self.served_bytes = 0
         self.before = self.after = lambda method, path: None
         proxy = self
 
@@ -49,7 +51,7 @@ class BucketProxy:
         return self
 
     def __exit__(self, *_):
-        self.fault = None
+        self.fault = self.range_bytes_max = None
         self._http.shutdown()
         self._http.server_close()
 
@@ -82,12 +84,14 @@ class BucketProxy:
             raise ConnectionResetError
         self.requests.append((handler.command, handler.path))
         time.sleep(self.delay)
-        while self.fault == "silence":
+        first, last = map(int, re.findall(r"\d+", handler.headers.get("Range", "0-0")))
+        while self.fault == "silence" or last - first >= (self.range_bytes_max or float("inf")):
             time.sleep(0.02)
         self.before(handler.command, handler.path)
         status, headers, content = (503, [], b"") if self.fault == "error" else self._forward(handler, body)
         if self.fault == "flip" and status == 206 and len(content) > 1:
             content = content[:-1] + bytes([content[-1] ^ 1])
+        self.served_bytes += len(content)
         self.after(handler.command, handler.path)
         handler.send_response(status)
         for name, value in headers:

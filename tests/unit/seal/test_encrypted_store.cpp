@@ -138,11 +138,14 @@ TEST_CASE("encrypted store: segment files are sealed, and open to their tenant o
   const auto text = marker + random_bytes(3'000'000);
   {
     durable_file file(path);
-    file.append(std::string(64, '\0'));
+    file.reserve(64);
     file.append(text);
     file.overwrite(0, std::string(64, 'h'));
     REQUIRE(file.flush().has_value());
-    CHECK(mapped_file::open(file.temp_path())->bytes().substr(64) == text);
+    std::string written(text.size(), '\0');
+    REQUIRE(file.read(64, written).has_value());
+    CHECK(written == text);
+    CHECK(world.files_with(marker) == 0);
     REQUIRE(file.commit().has_value());
   }
   CHECK(mapped_file::open(path)->bytes() == std::string(64, 'h') + text);

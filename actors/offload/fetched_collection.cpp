@@ -56,7 +56,9 @@ offload_reply<std::shared_ptr<fetched_collection>> fetched_collection::fetch(off
                                                                              collection_id collection,
                                                                              object_descriptor object) {
   auto& node = with.node;
-  auto fetched = std::make_shared<fetched_collection>(node, owner, collection, object.index_bytes);
+  const auto who = co_await with.grants.grant(owner);
+  if (!who) co_return who.error();
+  auto fetched = std::make_shared<fetched_collection>(node, *who, collection, object.index_bytes);
   auto estimate = [&]() -> result<std::uint64_t> {
     if (auto known = fetched->inspect(); !known) return known.error();
     return fetched->record_ ? estimate_load(node, *fetched->record_, fetched->held_) : object.bytes;
@@ -86,12 +88,13 @@ bool fetched_collection::is_left_over(const std::filesystem::path& directory) {
   return !directory.filename().string().starts_with(process_mark());
 }
 
-fetched_collection::fetched_collection(node_services& node, const tenant_id& owner, collection_id collection,
+fetched_collection::fetched_collection(node_services& node, const tenant_context& who, collection_id collection,
                                        std::uint64_t index_bytes)
     : node_(node),
-      owner_(owner),
+      owner_(who.tenant()),
+      keyspace_(who),
       collection_(collection),
-      directory_(new_directory(node, owner)),
+      directory_(new_directory(node, owner_)),
       index_bytes_(index_bytes) {}
 
 fetched_collection::~fetched_collection() {
@@ -105,8 +108,7 @@ fetched_collection::~fetched_collection() {
 
 result<void> fetched_collection::inspect() {
   const write_overlay store(node_.kv);
-  const auto stored =
-      store.get(kv_family::meta, tenant_keyspace::of_verified_owner(owner_).collection_record(collection_));
+  const auto stored = store.get(kv_family::meta, keyspace_.collection_record(collection_));
   if (!stored) return stored.error();
   if (!*stored) {
     const auto account = known_account(store, owner_);
@@ -189,7 +191,7 @@ result<void> fetched_collection::open_files() {
       by_shard[s].push_back(std::move(*opened));
     }
   }
-  keys_.emplace(tenant_keyspace::of_verified_owner(owner_), collection_, std::move(*index_), std::move(by_shard));
+  keys_.emplace(keyspace_, collection_, std::move(*index_), std::move(by_shard));
   return {};
 }
 

@@ -44,7 +44,8 @@ class fetched_collection {
   /// Whether a directory below it belongs to an earlier process.
   static bool is_left_over(const std::filesystem::path& directory);
 
-  fetched_collection(node_services& node, const tenant_id& owner, collection_id collection, std::uint64_t index_bytes);
+  fetched_collection(node_services& node, const tenant_context& who, collection_id collection,
+                     std::uint64_t index_bytes);
   ~fetched_collection();
   fetched_collection(const fetched_collection&) = delete;
   fetched_collection& operator=(const fetched_collection&) = delete;
@@ -73,6 +74,7 @@ class fetched_collection {
 
   node_services& node_;
   const tenant_id owner_;
+  const tenant_keyspace keyspace_;
   const collection_id collection_;
   const std::filesystem::path directory_;
   const std::uint64_t index_bytes_;

@@ -15,7 +15,9 @@ offload_reply<std::shared_ptr<fetched_collection>> fetched_collection::open_in_p
                                                                                      object_descriptor object) {
   // As downloaded, as read by the segment, and as decoded.
   constexpr std::uint64_t copies = 3;
-  auto opened = std::make_shared<fetched_collection>(with.node, owner, collection, object.index_bytes);
+  const auto who = co_await with.grants.grant(owner);
+  if (!who) co_return who.error();
+  auto opened = std::make_shared<fetched_collection>(with.node, *who, collection, object.index_bytes);
   auto charge = co_await reserve_memory(with, copies * object.index_bytes);
   if (!charge) co_return charge.error();
   std::vector<file_extent> extents(1, file_extent{0, object.index_bytes});
@@ -78,7 +80,7 @@ result<void> fetched_collection::open_remote_files(std::vector<std::string> exte
       by_shard[s].push_back(std::move(*opened));
     }
   }
-  keys_.emplace(tenant_keyspace::of_verified_owner(owner_), collection_, std::move(index), std::move(by_shard));
+  keys_.emplace(keyspace_, collection_, std::move(index), std::move(by_shard));
   return {};
 }
 

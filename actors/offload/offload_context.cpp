@@ -6,8 +6,10 @@
 
 namespace waggle {
 
-offload_context::offload_context(node_services& services, ledger& log, object_store* store, metric_registry& metrics)
+offload_context::offload_context(node_services& services, ledger& log, const tenant_grants& granted,
+                                 object_store* store, metric_registry& metrics)
     : node(services),
+      grants(granted),
       tasks(services.rt, "offload"),
       entries_(log),
       bucket_(store),
@@ -15,7 +17,7 @@ offload_context::offload_context(node_services& services, ledger& log, object_st
                                  "Offloads, fetches, onloads and deletes of collections' objects, by outcome",
                                  {"operation", "outcome"})) {
   if (bucket_ == nullptr) return;
-  for (const char* operation : {"offload", "fetch", "onload", "delete"})
+  for (const char* operation : {"offload", "open", "fetch", "onload", "delete"})
     for (const char* outcome : {"ok", "error"}) operations_.counter({operation, outcome});
 }
 
@@ -54,8 +56,10 @@ offload_reply<tier_record> offload_context::tier_of(tenant_id owner, collection_
 
 void offload_context::note(std::string_view operation, const tenant_id& owner, const result<void>& outcome) const {
   const auto code = outcome ? ec::ok : outcome.error().code;
-  // A write, a deletion or a stop has come between.
-  if (code == ec::conflict || code == ec::collection_not_found || code == ec::shutting_down || stopping) return;
+  // A write, a deletion, an erasure or a stop has come between.
+  if (code == ec::conflict || code == ec::collection_not_found || code == ec::tenant_not_found ||
+      code == ec::shutting_down || stopping)
+    return;
   operations_.counter({operation, outcome ? "ok" : "error"}).add();
   if (outcome) return;
   log_event(log_level::warn, "offload", "an operation on an offloaded collection failed",

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "actors/client/ledger.hpp"
+#include "actors/client/tenant_grants.hpp"
 #include "actors/protocol/object_store.hpp"
 #include "actors/protocol/services.hpp"
 #include "actors/runtime/task_group.hpp"
@@ -18,7 +19,8 @@ using offload_reply = boost::asio::awaitable<result<T>>;
 
 class offload_context {
  public:
-  offload_context(node_services& services, ledger& log, object_store* store, metric_registry& metrics);
+  offload_context(node_services& services, ledger& log, const tenant_grants& granted, object_store* store,
+                  metric_registry& metrics);
 
   /// NOT_READY without `offload.s3`.
   result<object_store*> bucket() const;
@@ -32,6 +34,7 @@ class offload_context {
   void note(std::string_view operation, const tenant_id& owner, const result<void>& outcome) const;
 
   node_services& node;
+  const tenant_grants& grants;
   const task_group tasks;
   std::atomic<bool> stopping = false;
 

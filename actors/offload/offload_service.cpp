@@ -24,9 +24,9 @@ struct fetched_reader {
 }  // namespace
 
 offload_service::offload_service(parts given)
-    : with_(given.node, given.entries, given.bucket, given.metrics),
+    : with_(given.node, given.entries, given.grants, given.bucket, given.metrics),
       cache_(with_, given.metrics),
-      offloads_(with_, given.db, given.grants),
+      offloads_(with_, given.db),
       onloads_(with_, cache_),
       sweeper_({with_, cache_, offloads_, onloads_, given.idle_ms,
                 [&node = given.node, is_paused = std::move(given.is_paused)] {
@@ -134,7 +134,7 @@ offload_reply<bool> offload_service::onload_tenant(tenant_id owner, wait_time pa
 }
 
 offload_reply<std::vector<collection_tier>> offload_service::tiers(tenant_id owner) {
-  return run_blocking(with_.node.rt, owner, [this, owner] { return survey_tiers(with_.node, owner, 0); });
+  return survey_tiers(with_, owner, work_class::read, 0);
 }
 
 }  // namespace waggle

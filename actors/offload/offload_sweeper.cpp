@@ -151,8 +151,7 @@ offload_reply<void> offload_sweeper::tend(const tenant_line& line, const bucket_
 
 offload_reply<bool> offload_sweeper::has_expired_points(tenant_id owner, const bucket_object& object) {
   if (!next_expiry_ms_.contains(object.id)) {
-    auto survey = [this, owner] { return survey_tiers(with_.node, owner, 0); };
-    const auto tiers = co_await run_in(with_.node.rt, work_class::maintenance, owner, survey);
+    const auto tiers = co_await survey_tiers(with_, owner, work_class::maintenance, 0);
     if (!tiers) co_return tiers.error();
     const auto own = std::ranges::find(*tiers, object.collection, [](const auto& one) { return one.record.id; });
     next_expiry_ms_[object.id] = own == tiers->end() ? 0 : own->next_expiry_ms;

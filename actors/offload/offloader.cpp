@@ -37,10 +37,11 @@ result<file_reader> copy_with_trailer(const node_services& node, const segment& 
 
 struct offloader::object_content {
   /// Adds a shard as the snapshot has it. A file that does not open is left out, and its points become keys.
-  result<void> add_shard(const node_services& node, const kv_snapshot* at, const shard_config& config, object_index& to,
-                         std::uint64_t& room, const std::atomic<bool>& stop) {
+  result<void> add_shard(const node_services& node, const kv_snapshot* at, const tenant_keyspace& keys,
+                         const shard_config& config, object_index& to, std::uint64_t& room,
+                         const std::atomic<bool>& stop) {
     const auto& key = config.key;
-    auto stored = read_stored_shard(node.kv, tenant_keyspace::of_verified_owner(key.owner), key, at);
+    auto stored = read_stored_shard(node.kv, keys, key, at);
     if (!stored) return stored.error();
     auto& shard = to.shards.emplace_back();
     shard.last_seq = stored->counters.last_seq;
@@ -62,7 +63,7 @@ struct offloader::object_content {
       files.push_back(std::move(sent));
       open.push_back(std::move(*file));
     }
-    return index_shard(node.kv, at, key, open, to, room, stop);
+    return index_shard(node.kv, at, keys, key, open, to, room, stop);
   }
 
   result<std::string> read(std::uint64_t offset, std::size_t length) const {
@@ -121,10 +122,9 @@ boost::asio::awaitable<void> offloader::run(tenant_id owner, std::int64_t expiry
 }
 
 offload_reply<bool> offloader::offload_all(tenant_id owner, std::int64_t expiry_margin_ms) {
-  const auto who = co_await grants_.grant(owner);
+  const auto who = co_await with_.grants.grant(owner);
   if (!who) co_return who.error();
-  auto survey = [&] { return survey_tiers(with_.node, owner, expiry_margin_ms); };
-  const auto tiers = co_await run_in(with_.node.rt, work_class::maintenance, owner, survey);
+  const auto tiers = co_await survey_tiers(with_, owner, work_class::maintenance, expiry_margin_ms);
   if (!tiers) co_return tiers.error();
   result<bool> outcome = false;
   for (const auto& one : *tiers) {
@@ -146,11 +146,11 @@ offload_reply<void> offloader::offload(tenant_context who, const collection_tier
   const std::uint64_t unsealed_bytes_max = which.counters.bytes < 2 * in_place_bytes_min ? 16U << 20 : 2U << 20;
   const auto owner = who.tenant();
   result<object_content> content = failure(ec::payload_too_large);
-  if (!which.awaits_build) content = co_await gather(which, unsealed_bytes_max);
+  if (!which.awaits_build) content = co_await gather(who, which, unsealed_bytes_max);
   if (!content && content.error().code == ec::payload_too_large) {
     const auto sealed = co_await seal(who, which.record.config.name);
     if (!sealed) co_return sealed;
-    content = co_await gather(which, std::max(unsealed_bytes_max, with_.node.memory->limit() / 8));
+    content = co_await gather(who, which, std::max(unsealed_bytes_max, with_.node.memory->limit() / 8));
   }
   if (!content && content.error().code == ec::payload_too_large)
     co_return with_.node.memory->refuse("the index of an offloaded collection");
@@ -181,7 +181,8 @@ offload_reply<void> offloader::seal(tenant_context who, std::string name) {
   co_return failure(ec::shutting_down);
 }
 
-offload_reply<offloader::object_content> offloader::gather(const collection_tier& which, std::uint64_t room) {
+offload_reply<offloader::object_content> offloader::gather(tenant_context who, const collection_tier& which,
+                                                           std::uint64_t room) {
   auto& node = with_.node;
   const auto& record = which.record;
   auto estimate = [&] { return estimate_load(node, record, which.counters); };
@@ -200,7 +201,9 @@ offload_reply<offloader::object_content> offloader::gather(const collection_tier
     index.stored_as = record.config.vectors.default_stored_as;
     for (std::uint32_t s = 0; s < record.config.shard_count; ++s) {
       const auto config = config_for_files(node, record, which.counters, shard_id(s));
-      if (auto added = content.add_shard(node, at.get(), config, index, room, with_.stopping); !added) return added;
+      if (auto added = content.add_shard(node, at.get(), tenant_keyspace(who), config, index, room, with_.stopping);
+          !added)
+        return added;
     }
     content.index = encode_object_index(index);
     content.bytes = content.index.size() + index.file_bytes();

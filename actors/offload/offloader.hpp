@@ -7,7 +7,6 @@
 #include <mutex>
 
 #include "actors/client/database.hpp"
-#include "actors/client/tenant_grants.hpp"
 #include "actors/offload/offload_context.hpp"
 #include "actors/offload/shared_outcome.hpp"
 #include "actors/offload/tier_survey.hpp"
@@ -16,7 +15,7 @@ namespace waggle {
 
 class offloader {
  public:
-  offloader(offload_context& with, database& db, const tenant_grants& grants) : with_(with), db_(db), grants_(grants) {}
+  offloader(offload_context& with, database& db) : with_(with), db_(db) {}
 
   /// The outcome is the first failure, or whether some collection with points has stayed on disk.
   std::shared_ptr<shared_outcome<bool>> start(const tenant_id& owner, std::int64_t expiry_margin_ms);
@@ -32,13 +31,12 @@ class offloader {
   offload_reply<void> offload(tenant_context who, const collection_tier& which);
   offload_reply<void> seal(tenant_context who, std::string name);
   /// `room`: for the keys that no file has.
-  offload_reply<object_content> gather(const collection_tier& which, std::uint64_t room);
+  offload_reply<object_content> gather(tenant_context who, const collection_tier& which, std::uint64_t room);
   offload_reply<object_descriptor> upload(const collection_tier& which, object_id id, object_content content);
   offload_reply<void> commit(tenant_context who, const collection_record& record, object_descriptor object);
 
   offload_context& with_;
   database& db_;
-  const tenant_grants& grants_;
   std::mutex lock_;
   std::map<tenant_id, std::shared_ptr<shared_outcome<bool>>> running_;
 };

@@ -53,14 +53,13 @@ result<std::string> reason_to_stay(const node_services& node, const collection_r
     return std::string("Some of its vectors are damaged");
   return std::string();
 }
-}  // namespace
 
-result<std::vector<collection_tier>> survey_tiers(const node_services& node, const tenant_id& owner,
-                                                  std::int64_t expiry_margin_ms) {
+result<std::vector<collection_tier>> read_tiers(const node_services& node, const tenant_context& who,
+                                                std::int64_t expiry_margin_ms) {
   const write_overlay store(node.kv);
-  const auto records = collections_of(store, tenant_keyspace::of_verified_owner(owner));
+  const auto records = collections_of(store, tenant_keyspace(who));
   if (!records) return records.error();
-  const auto account = known_account(store, owner);
+  const auto account = known_account(store, who.tenant());
   if (!account) return account.error();
   const auto objects = *account ? (*account)->objects : std::vector<bucket_object>();
   std::vector<collection_tier> tiers;
@@ -81,6 +80,15 @@ result<std::vector<collection_tier>> survey_tiers(const node_services& node, con
   }
   std::ranges::sort(tiers, {}, [](const collection_tier& one) { return one.record.config.name; });
   return tiers;
+}
+}  // namespace
+
+offload_reply<std::vector<collection_tier>> survey_tiers(offload_context& with, tenant_id owner, work_class in,
+                                                         std::int64_t expiry_margin_ms) {
+  const auto who = co_await with.grants.grant(owner);
+  if (!who) co_return who.error();
+  auto read = [&] { return read_tiers(with.node, *who, expiry_margin_ms); };
+  co_return co_await run_in(with.node.rt, in, owner, read);
 }
 
 }  // namespace waggle

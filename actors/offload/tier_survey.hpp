@@ -1,10 +1,11 @@
 #pragma once
-// Which of a tenant's collections are in the bucket, and why the others cannot be. Blocking; any thread.
+// Which of a tenant's collections are in the bucket, and why the others cannot be. Any worker's coroutine.
 #include <cstdint>
 #include <string>
 #include <vector>
 
-#include "actors/protocol/services.hpp"
+#include "actors/offload/offload_context.hpp"
+#include "actors/runtime/jobs.hpp"
 
 namespace waggle {
 
@@ -20,7 +21,7 @@ struct collection_tier {
 };
 
 /// A collection stays if a point of it expires within `expiry_margin_ms`, because that would onload it again.
-result<std::vector<collection_tier>> survey_tiers(const node_services& node, const tenant_id& owner,
-                                                  std::int64_t expiry_margin_ms);
+offload_reply<std::vector<collection_tier>> survey_tiers(offload_context& with, tenant_id owner, work_class in,
+                                                         std::int64_t expiry_margin_ms);
 
 }  // namespace waggle

@@ -11,6 +11,7 @@
 #include "base/log.hpp"
 #include "storage/apply/change_trim.hpp"
 #include "storage/apply/records.hpp"
+#include "storage/log/operation.hpp"
 
 namespace waggle {
 namespace {

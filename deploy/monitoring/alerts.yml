@@ -301,11 +301,8 @@ groups:
           summary: Node {{ $labels.instance }} found a corrupt backup file
           runbook: docs/operations/runbooks.md#backups-fail
 
-      # The series starts at 1, which increase() misses; the second line catches a new series.
       - alert: WaggleOffloadedTenantsUnavailable
-        expr: >-
-          sum by (cluster, instance) (increase(waggle_offload_operations_total{operation=~"fetch|onload", outcome="error"}[5m]) > 0
-          or (waggle_offload_operations_total{operation=~"fetch|onload", outcome="error"} unless waggle_offload_operations_total offset 5m))
+        expr: sum by (cluster, instance) (increase(waggle_offload_operations_total{operation=~"fetch|onload", outcome="error"}[5m])) > 0
         labels: {severity: critical}
         annotations:
           summary: Node {{ $labels.instance }} cannot bring an offloaded tenant back

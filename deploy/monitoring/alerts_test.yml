@@ -926,7 +926,7 @@ tests:
     interval: 1m
     input_series:
       - series: waggle_offload_operations_total{cluster="c", instance="n1", operation="fetch", outcome="error"}
-        values: _x10 1x5
+        values: 0x10 1x5
     alert_rule_test:
       - alertname: WaggleOffloadedTenantsUnavailable
         eval_time: 12m

@@ -5,6 +5,7 @@
 #include "base/codec.hpp"
 #include "storage/apply/runner.hpp"
 #include "storage/kv/tenant_route.hpp"
+#include "storage/log/operation.hpp"
 
 namespace waggle {
 namespace {

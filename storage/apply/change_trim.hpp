@@ -7,10 +7,11 @@
 
 #include "storage/apply/collection_store.hpp"
 #include "storage/apply/keyspace.hpp"
-#include "storage/log/operation.hpp"
 #include "storage/types.hpp"
 
 namespace waggle {
+
+struct trim_changes_op;
 
 inline constexpr std::uint32_t change_trim_protocol = 12;
 

@@ -9,6 +9,7 @@
 #include "storage/log/entry_prefix.hpp"
 #include "storage/log/entry_version.hpp"
 #include "storage/log/lz4_block.hpp"
+#include "storage/log/offload_codec.hpp"
 #include "storage/log/point_codec.hpp"
 #include "storage/log/precondition_codec.hpp"
 #include "storage/log/read_counts_codec.hpp"
@@ -204,15 +205,7 @@ struct op_writer {
     w.text(op.parent);
     put(w, op.kept);
   }
-  void operator()(const offload_op& op) {
-    w.fixed(static_cast<std::uint8_t>(op.what));
-    put(w, op.object);
-    w.varint(op.collection.value);
-    w.varint(op.last_seqs);
-    w.text(op.descriptor);
-    put(w, op.keys);
-    put(w, op.values);
-  }
+  void operator()(const offload_op& op) { put_offload(w, op); }
   void operator()(const spread_op& op) { w.text(op.step); }
   void operator()(const shard_terms_op& op) { w.text(op.terms); }
 };
@@ -297,13 +290,6 @@ change_aliases_op get_change_aliases(byte_reader& r) {
 set_index_op get_set_index(byte_reader& r) {
   set_index_op op;
   for (auto* v : {&op.hnsw.m, &op.hnsw.ef_construction, &op.hnsw.ef_search}) *v = static_cast<std::uint32_t>(r.varint());
-  return op;
-}
-
-offload_op get_offload(byte_reader& r) {
-  offload_op op{static_cast<offload_op::step>(r.fixed<std::uint8_t>()), get_bytes16<object_id>(r), collection_id(r.varint()), r.varint(),
-                std::string(r.text()), get_strings(r), get_strings(r)};
-  if (op.what > offload_op::step::forget || op.keys.size() != op.values.size()) r.fail();
   return op;
 }
 
@@ -432,8 +418,7 @@ result<entry_body> body_of(std::string_view bytes) {
     // LZ4 expands at most about 255-fold: a header that claims more lies.
     if (size / 255 > stored.size()) return corrupt("impossible size");
     body.resize(size);
-    const int n = LZ4_decompress_safe(stored.data(), body.data(), static_cast<int>(stored.size()),
-                                      static_cast<int>(body.size()));
+    const int n = LZ4_decompress_safe(stored.data(), body.data(), static_cast<int>(stored.size()), static_cast<int>(body.size()));
     if (n < 0 || static_cast<std::uint32_t>(n) != size) return corrupt("bad LZ4 block");
   } else {
     body = stored;

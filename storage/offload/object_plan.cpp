@@ -21,10 +21,10 @@ bool is_in_files(const object_index& index, const object_index::shard& shard, co
 }
 }  // namespace
 
-result<void> index_shard(const kv_store& kv, const kv_snapshot* at, const shard_key& key, const shard_files& open,
-                         object_index& index, std::uint64_t& room, const std::atomic<bool>& stop) {
+result<void> index_shard(const kv_store& kv, const kv_snapshot* at, const tenant_keyspace& keys, const shard_key& key,
+                         const shard_files& open, object_index& index, std::uint64_t& room,
+                         const std::atomic<bool>& stop) {
   constexpr std::uint64_t key_overhead = 96;
-  const auto keys = tenant_keyspace::of_verified_owner(key.owner);
   auto& shard = index.shards[key.shard.value];
   std::vector<seq_no> in_files;
   const auto keep = [&](char kind, std::string_view rest, std::string_view value) -> result<void> {

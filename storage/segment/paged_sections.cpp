@@ -63,6 +63,15 @@ std::string paged_sections::copy_of(std::string_view unread) const {
   return copy;
 }
 
+void paged_sections::prefetch(std::span<const std::string_view> unread) const {
+  constexpr std::size_t ranges_max = 100, range_bytes_max = std::size_t{8} << 10;
+  std::array<char, range_bytes_max> discarded;
+  std::vector<file_range> ranges;
+  for (const auto one : unread.first(std::min(unread.size(), ranges_max)))
+    if (one.size() <= discarded.size()) ranges.push_back(range_of(one.data(), discarded.data(), one.size()));
+  read_ranges(ranges);
+}
+
 std::string_view paged_sections::read_padded(std::string_view unread, std::string& buffer) const {
   buffer.assign(unread.size() + segment_payload_padding, '\0');
   read_ranges(std::array{range_of(unread.data(), buffer.data(), unread.size())});

@@ -27,6 +27,9 @@ class paged_sections final : public row_reader, public list_reader {
   /// The copy in `buffer`, with the padding that a payload has.
   std::string_view read_padded(std::string_view unread, std::string& buffer) const;
 
+  /// Brings these into the cache with one wait, as far as they are small.
+  void prefetch(std::span<const std::string_view> unread) const;
+
   // These put copies into `row.storage`, which is charged to the memory budget while it lives.
   void read_payload(row_fields& row) const;
   void read_vectors(row_fields& row) const;

@@ -85,6 +85,7 @@ std::vector<search_hit> ranking::take(bool vectors) {
   std::sort(heap_.begin(), heap_.end(), [this](const entry& a, const entry& b) { return before(a, b); });
   std::vector<search_hit> hits(heap_.size());
   row_gatherer rows(vectors);
+  for (const auto& e : heap_) rows.expect(parts_[e.part].rows(), e.row);
   for (std::size_t i = 0; i < hits.size(); ++i) {
     const auto& e = heap_[i];
     auto& hit = hits[i];

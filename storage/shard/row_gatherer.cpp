@@ -8,6 +8,7 @@ namespace waggle {
 
 row_fields row_gatherer::read_paged(const segment& file, std::size_t number) {
   work_limit::check();
+  if (const auto payloads = expected_.extract(&file)) file.paged()->prefetch(payloads.mapped());
   auto row = file.partial_row(number, row_parts::payload);
   count(file, row.payload.size());
   if (parts_ == row_parts::all) add_vectors(file, row);

@@ -2,6 +2,9 @@
 // Reads the rows of one list of results. Those of paged segments are copies, so a long list is refused where the memory
 // budget has no room for it. One thread.
 #include <cstdint>
+#include <map>
+#include <string_view>
+#include <vector>
 
 #include "storage/shard/row_run.hpp"
 
@@ -17,6 +20,11 @@ class row_gatherer {
     const auto* file = run.file();
     return file != nullptr && file->paged() != nullptr ? read_paged(*file, number) : run.row(number);
   }
+  /// Before `read`, in any order. The first `read` of a paged segment then waits for all of its payloads at once.
+  void expect(const row_run& run, std::size_t number) {
+    const auto* file = run.file();
+    if (file != nullptr && file->paged() != nullptr) expected_[file].push_back(file->keys(number).payload);
+  }
   /// `row` is one of `file` whose vectors are unread.
   void add_vectors(const segment& file, row_fields& row);
 
@@ -26,6 +34,7 @@ class row_gatherer {
 
   row_parts parts_;
   std::uint64_t copied_bytes_ = 0;
+  std::map<const segment*, std::vector<std::string_view>> expected_;
 };
 
 }  // namespace waggle

@@ -1,21 +1,18 @@
 """A tenant moves to the bucket and back, and cannot tell."""
 
 import re
-import subprocess
 import time
 from concurrent.futures import ThreadPoolExecutor
 
 import numpy as np
 import pytest
 
-from backup_steps import new_master_key
+from backup_steps import ctl_ok, new_master_key
 from cluster_nodes import Cluster
-from cluster_world import INBOUND_SECRET
 from cypher_client import Cypher
 from disk_collections import embeddings, metric, packed, upsert
 from disk_usage import stored_bytes
 from mock_hub import bearer
-from node import built
 from qdrant_routes import Qdrant
 from vector_oracle import COLLECTION, check_searches, check_stored, random_points
 
@@ -222,10 +219,10 @@ def test_the_commands(world):
     tenant.fill()
     tenant.client().ok("POST", "/collections", {"name": "none", "dimension": 4})
 
+    key = world.hub.key(world.hub.user("operator"), "ADMIN", key="hh_admin_" + "o" * 40, scope="operator")["key"]
+
     def run(*words):
-        command = [built("tools/wagglectl/wagglectl"), "--endpoint", f"http://127.0.0.1:{world.node.port}", "tenant"]
-        environment = {"HIVEHUB_INBOUND_SERVICE_SECRET": INBOUND_SECRET}
-        return subprocess.run([*command, *words], env=environment, capture_output=True, text=True, check=True).stdout
+        return ctl_ok("tenant", *words, node=world.node, token=key).decode()
 
     assert re.search(r"docs +bucket +300", run("offload", tenant.id))
     assert re.search(r"none +disk .*It has no points", run("tiers", tenant.id))

@@ -13,6 +13,12 @@ def read(path):
         return re.sub(r"//.*", "", file.read())
 
 
+def read_with_buckets(path):
+    """One function reads the keys of both buckets."""
+    text = read(path)
+    return text + "".join(f'"{s3}{key}"' for key in re.findall(r's3 \+ "(\.\w+)"', text) for s3 in ("backup.s3", "offload.s3"))
+
+
 def members(struct_body):
     """Names declared in a struct: `type a = 0, b;`."""
     for declaration in re.findall(r"^  (?:std::)?[\w:<>:]+ ([^;()]+);", struct_body, re.M):
@@ -63,7 +69,7 @@ def test_every_key_in_effect_is_read():
     rows = table.split("key_spec{")[1:]
     keys = [re.match(r'\.path = "([\w.]+)"', row)[1] for row in rows if ".effect" not in row]
     assert len(keys) > 30
-    readers = "".join(map(read, ("subprojects/config/config/config.cpp", "subprojects/config/config/rules.cpp", "tools/waggled/providers.cpp", "tools/waggled/keeping.cpp", "tools/waggled/main.cpp")))
+    readers = "".join(map(read_with_buckets, ("subprojects/config/config/config.cpp", "subprojects/config/config/rules.cpp", "tools/waggled/providers.cpp", "tools/waggled/keeping.cpp", "tools/waggled/main.cpp")))
     unread = [key for key in keys if f'"{key}"' not in readers]
     assert not unread, f"keys that nothing reads: {unread}"
 
@@ -92,6 +98,6 @@ def test_only_harmless_keys_are_ignored():
 
 
 def test_validating_a_key_does_not_count_as_using_it():
-    readers = "".join(map(read, ("subprojects/config/config/config.cpp", "subprojects/config/config/operator_key.cpp", "tools/wagglectl/unlock.cpp", "tools/waggled/providers.cpp",
+    readers = "".join(map(read_with_buckets, ("subprojects/config/config/config.cpp", "subprojects/config/config/operator_key.cpp", "tools/wagglectl/unlock.cpp", "tools/waggled/providers.cpp",
                                  "tools/waggled/keeping.cpp", "tools/waggled/main.cpp")))
     assert {key for key, row in table_rows().items() if ".effect" not in row and f'"{key}"' not in readers} == STARTUP_CHECKS

@@ -183,6 +183,7 @@ TEST_CASE("version 4 reads and writes the golden bytes") {
                                                      {"/log_entry_v4_import_snapshot.bin", entry_with(import_snapshot_op{"s", "r", {"a"}, {"v"}})},
                                                      {"/log_entry_v4_document.bin", entry_with(document_op{"d", 300, {make_point("d#0", {1, 2}, "{}"), staged}, {"d"}, 1})},
                                                      {"/log_entry_v4_replace_collection.bin", entry_with(replace_collection_op{"docs"})},
+                                                     {"/offload_log_entry.bin", entry_with(offload_op{offload_op::step::put_keys, {}, collection_id(3), 900, "descriptor", {"key"}, {"value"}})},
                                                      {"/log_entry_v4_spread.bin", entry_with(spread_op{"step"})},
                                                      {"/log_entry_v4_snapshot_indexes.bin", entry_with(snapshot_indexes_op{"s", R"({"t":"text"})"})},
                                                      {"/log_entry_v4_terms.bin", entry_with(shard_terms_op{"terms"})}};

@@ -7,7 +7,6 @@
 #include "storage/apply/account.hpp"
 #include "storage/apply/records.hpp"
 #include "storage/apply/tier_record.hpp"
-#include "storage/log/entry_codec.hpp"
 #include "storage/offload/object_index.hpp"
 #include "storage/segment/byte_source.hpp"
 #include "storage/segment/paged_copy.hpp"
@@ -58,14 +57,8 @@ TEST_CASE("the formats of offloading match their golden files, and no prefix of 
                           {{"Pid", "record"}}});
   check_golden("offload_index_v1.bin", index, encode_object_index, decode_object_index);
 
-  log_entry entry;
-  entry.owner = key_of(1).owner;
-  entry.parts.emplace_back().ops.emplace_back(
-      offload_op{offload_op::step::put_keys, id, collection_id(3), 900, "descriptor", {"key"}, {"value"}});
-  check_golden("offload_log_entry.bin", entry, encode_entry, decode_entry);
-
   collection_record collection;
-  collection.owner = entry.owner;
+  collection.owner = key_of(1).owner;
   collection.id = collection_id(3);
   collection.config.name = "docs";
   collection.config.dimension = 8;

@@ -38,7 +38,9 @@ def answers(tenant, vectors):
         "deleted": tenant.hits(vectors[3], exact=True),
         "filtered": tenant.hits(vectors[10], filter=FILTER)[0],
         "text": [(hit["id"], hit["score"]) for hit in text["results"]],
-        "by id": api.ok("POST", "/collections/docs/points/query", {"query": 9, "params": {"exact": True}, **everything}),
+        "by id": api.ok(
+            "POST", "/collections/docs/points/query", {"query": 9, "params": {"exact": True}, **everything}
+        ),
         "scroll": api.ok("POST", "/collections/docs/points/scroll", {"filter": FILTER, **everything}),
     }
 

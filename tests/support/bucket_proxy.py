@@ -34,7 +34,7 @@ class BucketProxy:
             def pass_on(self):
                 proxy.serve(self)
 
-            do_GET = do_PUT = do_POST = do_DELETE = pass_on  # noqa: N815
+            do_GET = do_PUT = do_POST = do_DELETE = pass_on
 
         class Server(http.server.ThreadingHTTPServer):
             request_queue_size = 128

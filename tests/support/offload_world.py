@@ -98,7 +98,9 @@ class OffloadTenant:
         client = self.client()
         statistics = client.ok("GET", "/hub/usage/statistics")["stats"]
         quota = client.ok("GET", "/hub/usage/quota")["quota"]
-        return {name: statistics[name] for name in BILLED} | {name: quota[name]["used"] for name in ("vectors", "storage")}
+        return {name: statistics[name] for name in BILLED} | {
+            name: quota[name]["used"] for name in ("vectors", "storage")
+        }
 
     def files(self, node=None):
         return sorted(((node or self.world.node).data_dir / self.id).rglob("*.segment"))

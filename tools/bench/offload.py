@@ -14,12 +14,12 @@ import time
 from collections.abc import Iterator
 from typing import Any
 
-from cluster import three_nodes, wait_until
 from many_tenants import ENVIRONMENT, OPERATOR, SETTINGS, acting, in_threads, tenant
-
 from support import datasets, harness, pypi  # noqa: F401 - pypi puts the tests' helpers on the path
 from support.engines import ids, packed
 from support.report import Report
+
+from cluster import three_nodes, wait_until
 
 TENANTS = int(os.environ.get("BENCH_TENANTS", "1000"))
 DELAY_SECONDS, SMALL_ROWS, FIRST_SEARCHES, LARGE_ROUNDS = 0.03, 2000, 30, 3

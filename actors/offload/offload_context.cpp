@@ -61,6 +61,10 @@ void offload_context::note(std::string_view operation, const tenant_id& owner, c
       code == ec::shutting_down || stopping)
     return;
   operations_.counter({operation, outcome ? "ok" : "error"}).add();
+  if (outcome && operation.ends_with("load"))
+    log_event(log_level::info, "offload",
+              operation == "offload" ? "a collection was offloaded" : "a collection was onloaded",
+              {{"tenant", to_string(owner)}});
   if (outcome) return;
   log_event(log_level::warn, "offload", "an operation on an offloaded collection failed",
             {{"operation", operation},

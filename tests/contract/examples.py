@@ -2,11 +2,13 @@
 import json
 import urllib.parse
 
+from bucket_proxy import offload_settings
 from cluster_nodes import Cluster
 from cluster_world import INBOUND_SECRET
 from identity_world import IdentityWorld
 from mock_hub import MockHub, bearer
 from qdrant_routes import Qdrant
+from s3_server import S3Server
 from snapshot_files import FORM, file_of, form
 from upload_form import UPLOAD_FORM, upload_form
 
@@ -214,8 +216,8 @@ class Tenants:
         node = make_node().start()
         node.client().ok("POST", "/insert_vectors", {"collection": "docs", "vectors": [{"id": "v1", "vector": [1, 0]}]})
         assert node.stop() == 0
-        node.settings.update(hub.settings())
-        node.environment.update({**hub.environment, "HIVEHUB_INBOUND_SERVICE_SECRET": INBOUND_SECRET})
+        node.settings.update(hub.settings() | offload_settings(until_done.enter_context(S3Server()).port))
+        node.environment.update({**hub.environment, **S3Server.environment, "HIVEHUB_INBOUND_SERVICE_SECRET": INBOUND_SECRET})
         node.start()
         self.client, self.acme = node.client(headers={"x-hivehub-service": INBOUND_SECRET}), node.client(headers=bearer(ACME_KEY))
 

@@ -2,8 +2,12 @@
 
 import re
 
+import pytest
+
+from bucket_proxy import offload_settings
 from cluster_nodes import Cluster
 from faults import fault_names, inject
+from s3_server import KEY_ID, SECRET, S3Server
 
 # Groups that have a sleeping task only while they have work. They get the fault too, but need not throw it.
 ON_DEMAND = {"cluster_backup_calls", "job_runner", "peer_transport", "state_copy", "supervisor", "user_status"}
@@ -15,8 +19,17 @@ def failures(world):
     return {service: int(count) for service, count in found}
 
 
-def test_every_service_survives_exceptions(company):
+@pytest.fixture
+def offloading(tmp_path):
+    (file := tmp_path / "s3-credentials").touch(0o600)
+    file.write_text(f"[default]\naws_access_key_id = {KEY_ID}\naws_secret_access_key = {SECRET}\n")
+    with S3Server() as server:
+        yield offload_settings(server.port) | {"offload.s3.credentials_file": file}
+
+
+def test_every_service_survives_exceptions(company, offloading):
     world = company(
+        **offloading,
         **{
             "hub.logs.enabled": "true",
             "hub.paths.create_collection": "POST /api/internal/{service}/user/{user_id}/collections",

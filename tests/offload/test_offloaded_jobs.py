@@ -1,5 +1,7 @@
 """Backups, recovery and a cluster's replicas, with a tenant that is in the bucket."""
 
+import time
+
 import pytest
 
 from backup_steps import back_up, cluster_job, restore_over, run_job
@@ -71,9 +73,14 @@ def test_replicas_share_one_object_and_survive_their_leader(start_world, any_buc
     world = start_world(any_bucket, nodes=3)
     tenant = world.tenant()
     vectors = tenant.fill(rows=5000)
-    tenant.client().seal("docs")
+
+    def has_files_everywhere():
+        tenant.client().seal("docs")  # A new cluster is still spreading its leaders, and followers fetch only theirs.
+        time.sleep(0.5)
+        return all(tenant.files(node) for node in world.nodes)
+
+    Cluster.wait_until(has_files_everywhere)
     before = tenant.points(), tenant.usage()
-    Cluster.wait_until(lambda: all(tenant.files(node) for node in world.nodes))
     tenant.offload()
     Cluster.wait_until(lambda: not any(tenant.files(node) for node in world.nodes))
     assert len(any_bucket.objects()) == 1

@@ -19,15 +19,15 @@ struct variable_target {
   bool secret_file;
 };
 
-/// Every variable name that sets a key, with what it sets.
-const std::map<std::string, variable_target>& variables() {
+/// Every variable name that sets a key, with what it sets. AWS's set a key of each bucket.
+const std::multimap<std::string, variable_target>& variables() {
   static const auto made = [] {
-    std::map<std::string, variable_target> names;
+    std::multimap<std::string, variable_target> names;
     for (const auto& key : config_keys()) {
       const bool secret = key.kind == value_kind::secret || key.kind == value_kind::secret_list;
       const auto add = [&](std::string name) {
-        if (secret) names[name + "_FILE"] = {&key, std::string(key.path) + "_file", true};
-        names[std::move(name)] = {&key, std::string(key.path), false};
+        if (secret) names.insert({name + "_FILE", {&key, std::string(key.path) + "_file", true}});
+        names.insert({std::move(name), {&key, std::string(key.path), false}});
       };
       add(environment_name(key.path));
       if (!key.alias.empty()) add(environment_name(key.alias));
@@ -100,14 +100,13 @@ layer_reading read_environment_layer(const config_sources& sources) {
       continue;
     }
     if (name == "AWS_SESSION_TOKEN" && text.empty()) continue;  // Scripts export it empty beside permanent keys.
-    const auto it = variables().find(name);
-    if (it != variables().end()) {
+    const auto [first, end] = variables().equal_range(name);
+    for (auto it = first; it != end; ++it) {
       const auto& target = it->second;
       out.assignments.push_back(
           make_assignment(*target.key, target.path, target.secret_file, text, {config_layer::environment, name, 0}));
-      continue;
     }
-    if (!name.starts_with("WAGGLE_") || is_for_others(name, text)) continue;
+    if (first != end || !name.starts_with("WAGGLE_") || is_for_others(name, text)) continue;
     const auto path = path_of_variable(name);
     auto message = unknown_message(path);
     if (const auto near = nearest_config_path(path); !near.empty()) message += " (" + environment_name(near) + ")";

@@ -22,7 +22,7 @@ result<s3_credentials> read_s3_credentials(const std::string& path, const std::s
                    ")");
   }
   const auto found = profiles.find(profile);
-  if (found == profiles.not_found()) return invalid("has no profile [" + profile + "]; check backup.s3.profile");
+  if (found == profiles.not_found()) return invalid("has no profile [" + profile + "]; check the bucket's s3.profile");
   const auto& keys = found->second;
   s3_credentials credentials{keys.get("aws_access_key_id", ""), keys.get("aws_secret_access_key", ""),
                              keys.get("aws_session_token", "")};

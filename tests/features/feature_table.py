@@ -67,6 +67,7 @@ def encryption(tenant):
 def on_disk(tenant):
     tenant.client().seal("docs")
     yield
+    tenant.write()  # A seal leaves an offloaded collection in the bucket.
     tenant.client().seal("docs")
     deployment = tenant.deployment
     Cluster.wait_until(lambda: any(metric(deployment.operator(node), PAGED) for node in deployment.nodes))

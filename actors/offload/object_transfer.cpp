@@ -27,7 +27,7 @@ result<std::string> encrypt_range(const object_descriptor& object, const object_
   const page_run run{offset / object_page_bytes, (offset + length + object_page_bytes - 1) / object_page_bytes};
   const auto begin = run.first * text_per_page;
   const auto text = plaintext(begin, std::min(run.end * text_per_page, object.bytes) - begin);
-  if (!text) return text;
+  if (!text) return text.error();
   const piece_cipher cipher{secret_key(object.key)};
   std::string sealed((run.end - run.first) * object_page_bytes, '\0');
   for (std::uint64_t i = 0; i < run.end - run.first; ++i)

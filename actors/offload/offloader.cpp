@@ -54,8 +54,9 @@ struct offloader::object_content {
           open_segment(path, key, config.measure, config.dimension, config.vectors_as, config.spaces, config.blocks);
       if (!reader || !file || (*file)->header().range != ref.range) continue;
       if (!shard.files.empty() && ref.range.first <= shard.files.back().ref.range.last) continue;
-      auto copy = is_paged && !(*file)->header().has_trailer ? copy_with_trailer(node, **file, config, stop)
-                                                             : std::move(reader);
+      result<file_reader> copy = is_paged && !(*file)->header().has_trailer
+                                     ? copy_with_trailer(node, **file, config, stop)
+                                     : failure(ec::not_found);
       auto& sent = copy ? *copy : *reader;
       auto opening = is_paged ? extents_read_by_opening(sent) : std::vector<file_extent>();
       if (!opening) return opening.error();

@@ -158,6 +158,7 @@ result<shard_core> object_reader::load(shard_config config) const {
   auto unsealed = unsealed_rows(shard);
   if (!unsealed) return unsealed.error();
   std::vector<seq_no> live;
+  live.reserve(rows.by_seq.size());
   for (const auto at : rows.by_seq) live.emplace_back(rows.files[at.file]->seqs()[at.number]);
   for (const auto& one : *unsealed)
     if (one.seq <= held) live.push_back(one.seq);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <cstring>
+#include <functional>
 #include <utility>
 
 #include "storage/segment/paged_sections.hpp"
@@ -29,7 +30,7 @@ struct source_reader {
   std::shared_ptr<const byte_source> source;
 };
 
-const file_reader& blocks_in(const file_reader& file) { return file; }
+auto blocks_in(const file_reader& file) { return std::cref(file); }
 std::shared_ptr<const byte_source> blocks_in(const source_reader& file) { return file.source; }
 
 template <class File>

@@ -2,6 +2,7 @@
 
 #include <ostream>
 
+#include "base/text_out.hpp"
 #include "tools/wagglectl/json_access.hpp"
 #include "tools/wagglectl/json_fields.hpp"
 

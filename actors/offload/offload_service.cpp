@@ -8,11 +8,14 @@ namespace {
 wait_time patience_of(const call_context& scope) { return std::chrono::milliseconds(scope.deadline_ms() / 4 * 3); }
 
 /// Whatever has gone wrong with the bucket or the fetched files, a later request may succeed.
-failure retryable(failure why) {
+failure retryable(const collection_record& of, failure why) {
   if (info(why.code).http_status == 500) {
     why.code = ec::not_ready;
-    why.message = "The offloaded collection cannot be read; retry, and see the node's log";
+    why.message = "The collection is offloaded, and cannot be read; retry. The node's log has the cause";
   }
+  if (constexpr std::string_view unnamed = "The collection ";
+      why.code == ec::not_ready && why.message.starts_with(unnamed))
+    why.message = "Collection '" + of.config.name + "' " + why.message.substr(unnamed.size());
   if (why.code == ec::not_ready && why.retry_after_seconds == 0) why.retry_after_seconds = 1;
   return why;
 }
@@ -75,13 +78,13 @@ offload_reply<std::shared_ptr<const collection_reader>> offload_service::open(ca
   if (!fetched) {
     const auto now = co_await with_.tier_of(record.owner, record.id);
     if (now && now->changes != record.tier_changes) co_return nullptr;
-    co_return retryable(fetched.error());
+    co_return retryable(record, fetched.error());
   }
   result<fetched_collection::cells> cells = (*fetched)->loaded();
   if (views && cells->empty()) {
     auto load = [&] { return (*fetched)->load(record); };
     cells = co_await run_in(node.rt, work_class::bulk, record.owner, load);
-    if (!cells) co_return retryable(cells.error());
+    if (!cells) co_return retryable(record, cells.error());
   }
   if (!is_in_place && with_.leads(record.owner)) onloads_.start(record.owner, record.id);
   collection_reader reader(std::make_shared<const collection_record>(record), node.kv, node.time, std::move(*cells));
@@ -103,9 +106,9 @@ task_group::task offload_service::fetch_later(tenant_id owner, collection_id col
 offload_reply<void> offload_service::onload(call_context& scope, const collection_record& record) {
   const auto running = onloads_.start(record.owner, record.id);
   const auto outcome = co_await running->wait(patience_of(scope));
-  if (outcome && !*outcome) co_return retryable(outcome->error());
+  if (outcome && !*outcome) co_return retryable(record, outcome->error());
   if (outcome && scope.deadline_ms() > 0) co_return result<void>();
-  co_return retryable(failure(ec::not_ready, "The collection is offloaded, and is being onloaded; retry"));
+  co_return retryable(record, failure(ec::not_ready, "The collection is offloaded, and is being onloaded; retry"));
 }
 
 offload_reply<bool> offload_service::offload_tenant(tenant_id owner, wait_time patience) {
@@ -128,7 +131,7 @@ offload_reply<bool> offload_service::onload_tenant(tenant_id owner, wait_time pa
     const auto running = onloads_.start(owner, one.record.id);
     const auto outcome = co_await running->wait(wait_time(until_us - with_.node.time.steady_us()));
     if (!outcome) co_return false;
-    if (!*outcome) co_return retryable(outcome->error());
+    if (!*outcome) co_return retryable(one.record, outcome->error());
   }
   co_return true;
 }

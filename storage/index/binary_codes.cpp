@@ -1,9 +1,11 @@
 #include "storage/index/binary_codes.hpp"
 
 #include <algorithm>
+#include <bit>
 #include <cmath>
 #include <cstring>
 #include <limits>
+#include <numbers>
 
 #include "storage/index/kernels.hpp"
 #include "storage/index/readable_row.hpp"
@@ -72,6 +74,17 @@ binary_codes::numbers binary_codes::numbers_of(std::uint32_t r) const {
   numbers own;
   std::memcpy(&own, row(r) + row_words_ - 1, sizeof own);
   return own;
+}
+
+float binary_codes::separation(std::uint32_t a, std::uint32_t b, metric measure) const {
+  constexpr float pi = std::numbers::pi_v<float>;
+  int different = 0;
+  for (std::size_t i = 0; i + 1 < row_words_; ++i) different += std::popcount(row(a)[i] ^ row(b)[i]);
+  const auto lanes = static_cast<float>(lanes_);
+  // A turned row's values are about normal, so the sum of their sizes follows from its length.
+  const float length_per_scale = std::sqrt(2 / pi * lanes) / (measure == metric::euclidean ? 2.0f : 1.0f);
+  const float of_a = length_per_scale * std::fabs(numbers_of(a).scale), of_b = length_per_scale * std::fabs(numbers_of(b).scale);
+  return of_a * of_a + of_b * of_b - 2 * of_a * of_b * std::cos(pi * static_cast<float>(different) / lanes);
 }
 
 binary_query::binary_query(const binary_codes& codes, const prepared_query& query) : codes_(codes), values_(2 * codes.lanes_) {

@@ -13,6 +13,7 @@
 #include "storage/index/aligned_array.hpp"
 #include "storage/index/rotation.hpp"
 #include "storage/index/row_codes.hpp"
+#include "storage/types.hpp"
 
 namespace waggle {
 
@@ -29,6 +30,8 @@ class binary_codes final : public row_codes {
   void write(byte_writer& out) const;
 
   std::size_t count() const { return count_; }
+  /// About the squared distance between two rows of a block with this metric; under cosine, between their directions.
+  float separation(std::uint32_t a, std::uint32_t b, metric measure) const;
   std::unique_ptr<row_distances> distances_from(const prepared_query& query) const override;
   std::size_t row_bytes() const override { return row_words_ * sizeof(std::uint64_t); }
   std::size_t reach() const override { return 2; }

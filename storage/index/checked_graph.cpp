@@ -7,6 +7,7 @@
 
 #include "base/limits.hpp"
 #include "base/work_limit.hpp"
+#include "storage/index/binary_codes.hpp"
 
 namespace waggle {
 namespace {
@@ -15,6 +16,8 @@ namespace {
 constexpr float crowd_of_query = 0.1F;
 // or below this share of that of unrelated rows, where codes and dot products no longer tell them apart.
 constexpr float crowd_of_spread = 0.01F;
+// Rows whose binary codes put them this many times as far apart are not read to make sure.
+constexpr float apart_by_codes = 3;
 // With fewer dimensions the rows nearest to any distant query lie close together, and a graph finds them all the same.
 constexpr std::size_t crowd_dimension_min = 8;
 constexpr std::size_t crowd_candidates_min = 16;
@@ -74,16 +77,25 @@ bool checked_graph::is_crowded(const prepared_query& query, std::span<const neig
   const auto size = candidates.size();
   if (size < crowd_candidates_min || block_.dimension < crowd_dimension_min) return false;
   const std::array rows{candidates[size / 2].row, candidates[size * 3 / 4].row, candidates.back().row};
+  const bool dot = block_.measure == metric::dot;
+  const auto near_at = [&](float from_query) {
+    // The length of a query does not matter to dot, so neither does its place.
+    return std::max(dot ? 0 : crowd_of_query * from_query,
+                    block_.codes || dot ? crowd_of_spread * calibration_.spread : 0);
+  };
+  if (const auto* bits = dynamic_cast<const binary_codes*>(block_.codes)) {
+    const float distance = candidates[size * 3 / 4].distance;
+    const float apart = apart_by_codes * near_at(block_.measure == metric::cosine ? 2 + 2 * distance : distance);
+    if (bits->separation(rows[0], rows[1], block_.measure) > apart &&
+        bits->separation(rows[1], rows[2], block_.measure) > apart)
+      return false;
+  }
   std::vector<float> from_disk(block_.reader ? rows.size() * block_.dimension : 0);
   if (block_.reader) block_.reader->read(block_, rows.data(), rows.size(), from_disk.data());
   const auto floats = [&](std::size_t i) {
     return block_.reader ? &from_disk[i * block_.dimension] : block_.row(rows[i]);
   };
-  const bool dot = block_.measure == metric::dot;
-  // The length of a query does not matter to dot, so neither does its place.
-  const float from_query = dot ? 0 : separation(query.data(), floats(1));
-  const float near =
-      std::max(crowd_of_query * from_query, block_.codes || dot ? crowd_of_spread * calibration_.spread : 0);
+  const float near = near_at(separation(query.data(), floats(1)));
   return separation(floats(0), floats(1)) < near || separation(floats(1), floats(2)) < near;
 }
 
@@ -133,7 +145,7 @@ search_stats checked_graph::search(const prepared_query& query, walk_bounds boun
     if (needed == bounds.ef) {
       const auto sorted = nearest.sorted();
       out.assign(sorted.begin(), sorted.end());
-      total.distances += complete_ties(block_, query, scratch.nearest, bounds.wanted, out);
+      if (!bounds.estimates_only) total.distances += complete_ties(block_, query, scratch.nearest, bounds.wanted, out);
       return total;
     }
     if (needed > ef_max()) break;

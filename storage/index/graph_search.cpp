@@ -76,6 +76,11 @@ search_stats search_graph(const graph_view& graph, const vector_block& block, co
     const auto [nearest, stats] = coarse ? *coarse : walk_visible(graph, *estimates, within, accept, scratch);
     by_codes = stats;
     if (stats.gave_up) return by_codes;  // nobody reads vectors for a walk that is of no use
+    if (bounds.estimates_only) {
+      for (const neighbor& n : nearest) out.push(n);
+      by_codes.plateau = true;
+      return by_codes;
+    }
     top_k best(out.k());
     by_codes.distances += rescore(block, query, *estimates, nearest, best, bounds.read_within);
     if (!too_coarse(*block.codes, *estimates, nearest, best)) {

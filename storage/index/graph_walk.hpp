@@ -56,6 +56,8 @@ struct walk_bounds {
   float cutoff = std::numeric_limits<float>::infinity();
   /// For `search_graph`: a row that codes put beyond this distance is not read, and comes with some distance beyond it.
   float read_within = std::numeric_limits<float>::infinity();
+  /// For `search_graph` over codes: no row is read. The results have estimated distances, and the scratch has all candidates.
+  bool estimates_only = false;
 
   walk_bounds(std::size_t rows) : ef(rows) {}
   walk_bounds(std::size_t rows, std::size_t distances) : ef(rows), distances_max(distances) {}

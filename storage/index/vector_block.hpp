@@ -22,6 +22,8 @@ class row_reader {
   virtual ~row_reader() = default;
   /// rows[i] of `block`, i < count, one after the other; null `rows` means rows 0..count-1.
   virtual void read(const vector_block& block, const std::uint32_t* rows, std::size_t count, float* out) const = 0;
+  /// Asks the disk for rows that are read next, and does not wait.
+  virtual void request(const vector_block&, std::span<const std::uint32_t>) const {}
 };
 
 /// `count` rows of `dimension` finite floats, row-major without gaps. Any alignment works; rows that start on a cache

@@ -64,6 +64,13 @@ bool block_cache::copy(const file& of, std::uint64_t block, std::size_t offset, 
   return true;
 }
 
+bool block_cache::contains(const file& of, std::uint64_t block) {
+  const key place{of.number, block};
+  const auto& in = stripe_of(place);
+  const std::lock_guard hold(in.mutex);
+  return in.index.contains(place);
+}
+
 void block_cache::insert(const file& of, std::uint64_t block, std::string_view bytes) {
   entry added{{of.number, block}, of.owner, {bytes.begin(), bytes.end()}};
   auto& in = stripe_of(added.place);

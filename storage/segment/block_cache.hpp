@@ -36,6 +36,7 @@ class block_cache {
 
   /// Fills `to` with the block's bytes from `offset` on. False: it is not cached.
   bool copy(const file& of, std::uint64_t block, std::size_t offset, std::span<char> to);
+  bool contains(const file& of, std::uint64_t block);
   void insert(const file& of, std::uint64_t block, std::string_view bytes);
 
   /// Damage was found in this file, so its next opening verifies all of it.

@@ -71,6 +71,17 @@ bool block_reader::read(std::span<const file_range> ranges) const {
   return false;
 }
 
+void block_reader::request(std::span<const file_extent> extents) const {
+  std::vector<file_extent> stored;
+  for (const auto& one : extents) {
+    if (one.size == 0) continue;
+    const auto first = one.offset / block_bytes_, last = (one.offset + one.size - 1) / block_bytes_;
+    if (!cache_->contains(cached_as_, first) || !cache_->contains(cached_as_, last))
+      stored.push_back({offset_on_disk(first), offset_on_disk(last + 1) - offset_on_disk(first)});
+  }
+  if (!stored.empty()) file_->request(stored);
+}
+
 std::vector<block_reader::miss> block_reader::copy_cached(std::span<const file_range> ranges) const {
   std::vector<miss> misses;
   std::uint64_t hits = 0;

@@ -30,6 +30,8 @@ class block_reader {
 
   /// May wait for the disk, as `byte_source::read` does. False: a block is damaged, and the ranges hold zeros.
   [[nodiscard]] bool read(std::span<const file_range> ranges) const;
+  /// Asks the disk for those of their blocks that are not cached, and does not wait.
+  void request(std::span<const file_extent> extents) const;
 
   block_cache& cache() const { return *cache_; }
   /// Of memory, without the cached blocks.

@@ -75,6 +75,14 @@ bool direct_file::is_same_file(int fd) const {
   return ::fstat(fd, &status) == 0 && status.st_dev == device_ && status.st_ino == inode_;
 }
 
+void direct_file::request(std::span<const file_extent> extents) const {
+  const int fd = ::open(path_.c_str(), O_RDONLY | O_CLOEXEC);
+  if (fd < 0) return;
+  for (const auto& one : extents)
+    ::posix_fadvise(fd, static_cast<off_t>(one.offset), static_cast<off_t>(one.size), POSIX_FADV_WILLNEED);
+  ::close(fd);
+}
+
 bool direct_file::read(std::span<const file_range> ranges) const {
   if (int fd = ::open(path_.c_str(), O_RDONLY | O_CLOEXEC); fd >= 0) {
     const auto close = [](const int* open) { ::close(*open); };

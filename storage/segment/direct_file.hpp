@@ -27,6 +27,7 @@ class direct_file final : public byte_source {
   std::uint64_t size() const override { return mapped_.size(); }
   /// What is not in the page cache is requested all at once. False: the disk failed, or the file was truncated.
   [[nodiscard]] bool read(std::span<const file_range> ranges) const override;
+  void request(std::span<const file_extent> extents) const override;
 
  private:
   direct_file(std::string path, std::string_view mapped, dev_t device, ino_t inode);

@@ -9,6 +9,8 @@
 namespace waggle {
 namespace {
 
+constexpr std::size_t prefetched_ranges_max = 100, prefetched_bytes_max = std::size_t{8} << 10;
+
 struct copied_payload {
   std::string padded;
   memory_charge charge;
@@ -32,9 +34,12 @@ bool paged_sections::is_on_disk(const void* address) const {
   return reinterpret_cast<std::uintptr_t>(address) - reinterpret_cast<std::uintptr_t>(all.data()) < all.size();
 }
 
+std::uint64_t paged_sections::offset_of(const void* address) const {
+  return static_cast<std::uint64_t>(static_cast<const char*>(address) - mapping_->bytes().data());
+}
+
 file_range paged_sections::range_of(const void* address, void* to, std::size_t bytes) const {
-  const auto offset = static_cast<const char*>(address) - mapping_->bytes().data();
-  return {static_cast<std::uint64_t>(offset), {static_cast<char*>(to), bytes}};
+  return {offset_of(address), {static_cast<char*>(to), bytes}};
 }
 
 void paged_sections::read_ranges(std::span<const file_range> ranges) const {
@@ -48,6 +53,12 @@ void paged_sections::read(const vector_block& block, const std::uint32_t* rows, 
   for (std::size_t i = 0; i < count; ++i)
     ranges[i] = range_of(block.row(rows[i]), out + i * block.dimension, row_bytes);
   read_ranges(ranges);
+}
+
+void paged_sections::request(const vector_block& block, std::span<const std::uint32_t> rows) const {
+  std::vector<file_extent> extents;
+  for (const auto row : rows) extents.push_back({offset_of(block.row(row)), block.dimension * sizeof(float)});
+  blocks_->request(extents);
 }
 
 std::span<const float> paged_sections::read_floats(std::span<const float> unread, std::vector<float>& buffer) const {
@@ -64,12 +75,18 @@ std::string paged_sections::copy_of(std::string_view unread) const {
 }
 
 void paged_sections::prefetch(std::span<const std::string_view> unread) const {
-  constexpr std::size_t ranges_max = 100, range_bytes_max = std::size_t{8} << 10;
-  std::array<char, range_bytes_max> discarded;
+  std::array<char, prefetched_bytes_max> discarded;
   std::vector<file_range> ranges;
-  for (const auto one : unread.first(std::min(unread.size(), ranges_max)))
+  for (const auto one : unread.first(std::min(unread.size(), prefetched_ranges_max)))
     if (one.size() <= discarded.size()) ranges.push_back(range_of(one.data(), discarded.data(), one.size()));
   read_ranges(ranges);
+}
+
+void paged_sections::request(std::span<const std::string_view> unread) const {
+  std::vector<file_extent> extents;
+  for (const auto one : unread.first(std::min(unread.size(), prefetched_ranges_max)))
+    if (one.size() <= prefetched_bytes_max) extents.push_back({offset_of(one.data()), one.size()});
+  blocks_->request(extents);
 }
 
 std::string_view paged_sections::read_padded(std::string_view unread, std::string& buffer) const {

@@ -21,6 +21,7 @@ class paged_sections final : public row_reader, public list_reader {
                  std::vector<aligned_array<char>> resident);
 
   void read(const vector_block& block, const std::uint32_t* rows, std::size_t count, float* out) const override;
+  void request(const vector_block& block, std::span<const std::uint32_t> rows) const override;
   std::string copy_of(std::string_view unread) const override;
   /// `unread` itself if it is resident, else its copy in `buffer`.
   std::span<const float> read_floats(std::span<const float> unread, std::vector<float>& buffer) const;
@@ -29,6 +30,8 @@ class paged_sections final : public row_reader, public list_reader {
 
   /// Brings these into the cache with one wait, as far as they are small.
   void prefetch(std::span<const std::string_view> unread) const;
+  /// Asks the disk for the same, and does not wait.
+  void request(std::span<const std::string_view> unread) const;
 
   // These put copies into `row.storage`, which is charged to the memory budget while it lives.
   void read_payload(row_fields& row) const;
@@ -40,6 +43,7 @@ class paged_sections final : public row_reader, public list_reader {
 
  private:
   bool is_on_disk(const void* address) const;
+  std::uint64_t offset_of(const void* address) const;
   file_range range_of(const void* address, void* to, std::size_t bytes) const;
   void read_ranges(std::span<const file_range> ranges) const;
 

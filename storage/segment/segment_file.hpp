@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "storage/segment/byte_source.hpp"
 #include "storage/segment/file_io.hpp"
 #include "storage/segment/segment_format.hpp"
 
@@ -29,9 +30,6 @@ result<segment_file> open_segment_file(const std::string& path, const std::share
 result<segment_file> open_segment_file(const std::shared_ptr<const byte_source>& source, const std::string& name,
                                        const std::shared_ptr<block_cache>& blocks);
 
-struct file_extent {
-  std::uint64_t offset = 0, size = 0;
-};
 /// What opening it as a paged segment reads, ascending; none if it has no trailer.
 result<std::vector<file_extent>> extents_read_by_opening(const file_reader& file);
 

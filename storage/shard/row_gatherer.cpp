@@ -1,5 +1,7 @@
 #include "storage/shard/row_gatherer.hpp"
 
+#include <utility>
+
 #include "base/work_limit.hpp"
 #include "base/work_refused.hpp"
 #include "storage/segment/paged_sections.hpp"
@@ -8,6 +10,8 @@ namespace waggle {
 
 row_fields row_gatherer::read_paged(const segment& file, std::size_t number) {
   work_limit::check();
+  if (!std::exchange(requested_, true) && expected_.size() > 1)
+    for (const auto& [other, payloads] : expected_) other->paged()->request(payloads);
   if (const auto payloads = expected_.extract(&file)) file.paged()->prefetch(payloads.mapped());
   auto row = file.partial_row(number, row_parts::payload);
   count(file, row.payload.size());

@@ -20,7 +20,7 @@ class row_gatherer {
     const auto* file = run.file();
     return file != nullptr && file->paged() != nullptr ? read_paged(*file, number) : run.row(number);
   }
-  /// Before `read`, in any order. The first `read` of a paged segment then waits for all of its payloads at once.
+  /// Before `read`, in any order. The first `read` of a paged segment then asks the disk for all payloads at once.
   void expect(const row_run& run, std::size_t number) {
     const auto* file = run.file();
     if (file != nullptr && file->paged() != nullptr) expected_[file].push_back(file->keys(number).payload);
@@ -34,6 +34,7 @@ class row_gatherer {
 
   row_parts parts_;
   std::uint64_t copied_bytes_ = 0;
+  bool requested_ = false;
   std::map<const segment*, std::vector<std::string_view>> expected_;
 };
 

@@ -23,6 +23,7 @@
 #include "base/limits.hpp"
 #include "storage/index/checked_graph.hpp"
 #include "storage/index/row_sketch.hpp"
+#include "storage/shard/candidate_pool.hpp"
 #include "storage/shard/ef_choice.hpp"
 #include "storage/shard/match_scan.hpp"
 #include "storage/shard/paging.hpp"
@@ -79,13 +80,20 @@ class vector_search {
         prepared_(shards.front()->measure(), query.vector),
         accept_(query.accept, explain_.filter_evaluations),
         ranking_(shards.front()->measure(), query.limit, query.threshold, parts_),
+        pool_(parts_, prepared_, query.limit, ranking_),
         asked_ef_(std::min(query.ef != 0 ? query.ef : shards.front()->ef_search(), limits::ef_search_max)),
         tuned_(query.ef != 0 || shards.front()->choice() || asked_ef_ < hnsw_params{}.ef_search),
         exact_(query.exact || (!is_distance(prepared_.measure()) && std::ranges::all_of(query.vector, [](float v) { return v == 0; }))) {}
 
   search_hits run() {
     const stopwatch total(query_.time);
-    for (std::uint32_t p = 0; p < parts_.size() && query_.limit != 0; ++p) search_part(p);
+    if (query_.time && query_.limit != 0) explain_.runs.resize(parts_.size());
+    // The pool's results come first, because they spare other paged parts most of their reads.
+    for (const bool pooled : {true, false}) {
+      for (std::uint32_t p = 0; p < parts_.size() && query_.limit != 0; ++p)
+        if (is_pooled(parts_[p]) == pooled) search_part(p);
+      explain_.distances += pool_.rescore();
+    }
     explain_.total_us = total.us();
     return finish();
   }
@@ -140,7 +148,9 @@ class vector_search {
     }
     if (!walked) {
       const stopwatch scanning(query_.time);
-      if ((parts_[p].selected || is_thinned(parts_[p])) && !scans_all_codes(parts_[p]))
+      if (is_pooled(parts_[p]))
+        explain_.distances += ef_ != 0 && (bounds.ef == 0 || parts_[p].selected) ? pool_.scan(p, ef_) : pool_.scan_thoroughly(p);
+      else if ((parts_[p].selected || is_thinned(parts_[p])) && !scans_all_codes(parts_[p]))
         scan_selected(p);
       else if (accept_.accepts_all() || sample.matched != 0)
         scan(p);
@@ -148,12 +158,12 @@ class vector_search {
         scan_matching(p);
       explain_.scan_us += scanning.us();
     }
-    if (query_.time) explain_run(parts_[p], bounds, walked);
+    if (query_.time) explain_run(p, bounds, walked);
   }
 
-  void explain_run(const searched_part& part, const walk_bounds& bounds, bool walked) {
+  void explain_run(std::uint32_t p, const walk_bounds& bounds, bool walked) {
     const std::string_view plan = bounds.ef == 0 ? "scan" : !walked ? "walk_then_scan" : bounds.through_refused ? "walk_matches" : "walk";
-    explain_.runs.push_back({part.live(), {}, plan});
+    explain_.runs[p] = {parts_[p].live(), {}, plan};
   }
 
   /// Null where the values don't tell: asking the filter about every row may take much longer than the search.
@@ -164,6 +174,7 @@ class vector_search {
   }
 
   static bool matches_known(const searched_part& part) { return part.selected && part.selected->exact; }
+  bool is_pooled(const searched_part& part) const { return !exact_ && (accept_.accepts_all() || matches_known(part)) && candidate_pool::suits(part); }
   /// No filter, but so many of a file's rows are dead that it is searched as with one, until it is written again.
   bool is_thinned(const searched_part& part) const { return accept_.accepts_all() && part.rows().file() && 3 * part.live() < 2 * part.count(); }
   /// Whether the codes of all rows are read sooner than the floats of the matches.
@@ -232,12 +243,13 @@ class vector_search {
     bounds.wanted = accept_.accepts_all() || matches_only ? std::min(bounds.ef, query_.limit) : bounds.ef;
     if (!tuned_) bounds.cutoff = ranking_.bound();
     if (part.rows().file()->paged()) bounds.read_within = ranking_.bound();
+    bounds.estimates_only = is_pooled(part);
     static thread_local std::vector<neighbor> nearest;
     const auto stats = graph.search(prepared_, bounds, tuned_, accept, std::min(bounds.ef, bounds.wanted + ties_seen), nearest, scratch);
     explain_.visited_nodes += stats.visited_nodes;
     explain_.distances += stats.distances;
     ++explain_.graphs_walked;
-    if (stats.gave_up || !offer_walked(p, nearest)) {
+    if (stats.gave_up || !(bounds.estimates_only ? pool_walked(p, scratch.nearest) : offer_walked(p, nearest))) {
       ++explain_.walks_abandoned;
       return false;
     }
@@ -272,6 +284,13 @@ class vector_search {
     }
     if (matched.size() < need && !rest_unwanted) return false;
     for (const auto& n : matched) ranking_.offer(p, n.row, n.distance);
+    return true;
+  }
+
+  /// The same for candidates with estimated distances.
+  bool pool_walked(std::uint32_t p, std::span<const neighbor> candidates) {
+    if (candidates.size() < std::min(query_.limit, parts_[p].live())) return false;
+    pool_.add(p, candidates);
     return true;
   }
 
@@ -423,6 +442,7 @@ class vector_search {
   search_explain explain_;
   row_acceptor accept_;
   ranking ranking_;
+  candidate_pool pool_;
   const std::size_t asked_ef_;
   const bool tuned_;    ///< the user or the recall sampler has chosen `asked_ef_`
   const bool exact_;    ///< also for a zero query, with which all rows tie

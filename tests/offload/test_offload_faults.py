@@ -60,7 +60,8 @@ def test_a_lost_object_is_an_error_until_it_is_put_back_or_a_backup_is_restored(
     tenant.offload()
     objects = world.bucket.server.objects
     lost = objects.popitem()
-    assert "missing" in tenant.search(vectors[1]).error["message"] and metric(world.operator(), FETCH_ERRORS) == 1
+    message = tenant.search(vectors[1]).error["message"]
+    assert "'docs'" in message and "missing" in message and metric(world.operator(), FETCH_ERRORS) == 1
     assert tenant.client().post("/hub/backups", {"name": "without points"}).status == 503
     objects.update([lost])
     assert tenant.hits(vectors[1])[0][0] == "1"

@@ -31,7 +31,7 @@ class Seaweed:
         with open(self.log, "wb") as log:
             self.process = subprocess.Popen(
                 [program(), "server", f"-dir={directory}", "-ip=127.0.0.1", *(f"-{name}={port}" for name, port in ports.items()),
-                 "-master.volumeSizeLimitMB=64", f"-volume.max={volumes}", "-s3", f"-s3.config={directory / 's3.json'}"],
+                 "-master.volumeSizeLimitMB=64", f"-volume.max={volumes}", "-s3", "-s3.port.iceberg=0", f"-s3.config={directory / 's3.json'}"],
                 stdin=subprocess.DEVNULL, stdout=log, stderr=log, cwd=directory)
 
     def wait_ready(self, timeout=60):

@@ -1,101 +1,136 @@
-"""A collection of ten times the memory budget, plain and encrypted: `./waggle bench on_disk`.
+"""A collection of ten times the memory budget, plain and encrypted, beside two libraries: `./waggle bench on_disk`.
 
-The machine would cache every file, so the node's are evicted before each search, and the bytes that it reads from the
-disk are counted. The budget is 288 MiB for each 1,000,000 x 768, also with BENCH_ROWS.
+The machine would cache every file, so an engine's are evicted before each cold search, and the bytes that it reads from
+the disk are counted. The budget is 288 MiB for each 1,000,000 x 768, also with BENCH_ROWS. BENCH_LIBRARIES names the
+rivals; the default is `lancedb,qdrant-edge`.
 """
 
+import contextlib
 import os
-import pathlib
-import re
-import secrets
 import statistics
 import time
+from collections.abc import Sequence
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 from typing import Any
 
+import numpy
 from support import datasets, harness
-from support.engines import Waggle, ids, packed
+from support.disk_engines import Answer, Engine, Library, Node, Setting, evict, process_figure
 from support.report import Report
 
-QUERIES = 200
+QUERIES, TIMED_TO_CHOOSE = 200, 30
+RECALLS = (0.95, 0.99)
+EFFORTS = (10, 14, 20, 28, 40, 56, 80, 112, 160, 224, 320, 448, 640)
 BUDGET_PER_VECTOR_BYTE = 288 * 2**20 / (1_000_000 * 768 * 4)
 
 
-def evict(directory: pathlib.Path) -> None:
-    for path in directory.rglob("*"):
-        try:
-            descriptor = os.open(path, os.O_RDONLY)
-        except FileNotFoundError:
-            continue
-        os.posix_fadvise(descriptor, 0, 0, os.POSIX_FADV_DONTNEED)
-        os.close(descriptor)
+def read_mib(engine: Engine) -> float:
+    return process_figure(engine.pid, "io", "read_bytes") / 2**20
 
 
-def process_figure(pid: int, file: str, name: str) -> int:
-    found = re.search(rf"^{name}:\s+(\d+)", pathlib.Path(f"/proc/{pid}/{file}").read_text(), re.MULTILINE)
-    return int(found[1]) if found else 0
+def cold_search(engine: Engine, query: Any, setting: Setting) -> Answer:
+    engine.evict()
+    return engine.search(query, setting)
 
 
-def search(node: Any, queries: Any, evicted: pathlib.Path | None) -> tuple[list[list[int]], dict[str, float]]:
-    """The ids for each query, and what one search costs."""
-    connection, found, seconds = node.connect(), [], []
-    read, cpu = process_figure(node.process.pid, "io", "read_bytes"), node.cpu_seconds()
-    for query in queries:
-        if evicted:
-            evict(evicted)
-        began = time.perf_counter()
-        body = {"vector": packed(query), "limit": datasets.K, "include_vectors": False}
-        found.append(ids(node.call("POST", "/collections/c/search", body, connection=connection)))
-        seconds.append(time.perf_counter() - began)
-    return found, {
-        "read_mib": (process_figure(node.process.pid, "io", "read_bytes") - read) / 2**20 / len(queries),
-        "cpu_ms": 1000 * (node.cpu_seconds() - cpu) / len(queries),
-        "median_ms": 1000 * statistics.median(seconds),
-    }
+def median_ms(answers: Sequence[Answer]) -> float:
+    return 1000 * statistics.median(one.seconds for one in answers)
 
 
-def measure(report: Any, engine: Any, data: Any) -> None:
-    import_seconds = engine.fill(data)
-    node, directory = engine.node, pathlib.Path(engine.directory, "data")
-    node.stop()
+def best_settings(engine: Engine, data: Any) -> dict[float, Setting]:
+    """For each recall that it reaches, the setting whose cold search is the fastest."""
+    queries = data.queries[:QUERIES]
+    reached: dict[float, list[Setting]] = {}
+    for oversampling in engine.oversamplings:
+        open_recalls, before = list(RECALLS), []
+        for effort in EFFORTS:
+            setting = Setting(effort, oversampling)
+            before.append(data.recall([engine.search(query, setting).rows for query in queries]))
+            while open_recalls and before[-1] >= open_recalls[0]:
+                reached.setdefault(open_recalls.pop(0), []).append(setting)
+            has_stalled = effort > datasets.K * oversampling and len(before) > 2 and before[-1] <= before[-3] + 0.001
+            if not open_recalls or has_stalled:
+                break
+
+    def cost(setting: Setting) -> float:
+        return median_ms([cold_search(engine, query, setting) for query in data.queries[-TIMED_TO_CHOOSE:]])
+
+    return {recall: min(settings, key=cost) for recall, settings in reached.items()}
+
+
+def compare(report: Report, data: Any, aim: str, settings: dict[Engine, Setting]) -> None:
+    """Each query goes to the engines in turn: first cold, and in a later pass with their files cached."""
+    queries = data.queries[:QUERIES]
+    for engine, setting in settings.items():  # Its own cache shall hold other queries' blocks.
+        for query in data.queries[QUERIES : 2 * QUERIES]:
+            engine.search(query, setting)
+    before = {engine: read_mib(engine) for engine in settings}
+    cold = [[cold_search(engine, query, setting) for engine, setting in settings.items()] for query in queries]
+    read = {engine: read_mib(engine) - before[engine] for engine in settings}
+    for _ in range(2):
+        warm = [[engine.search(query, setting) for engine, setting in settings.items()] for query in queries]
+    for n, (engine, setting) in enumerate(settings.items()):
+        answers = [turn[n] for turn in cold]
+        report.row(
+            aim=aim,
+            engine=engine.name,
+            effort=setting.effort,
+            oversampling=setting.oversampling,
+            recall_at_10=data.recall([one.rows for one in answers]),
+            cold_read_mib=read[engine] / len(queries),
+            cold_ms=median_ms(answers),
+            cold_cpu_ms=1000 * statistics.mean(one.cpu_seconds for one in answers),
+            cached_ms=median_ms([turn[n] for turn in warm]),
+        )
+
+
+def wake(report: Report, engine: Engine, query: Any, fill_seconds: float) -> None:
     os.sync()
-    evict(directory)
-    files = list(directory.glob("*-*/*/*/*.segment"))
-    node.start()
-    _, first = search(node, data.queries[-1:], None)
+    evict(engine.directory.rglob("*"))
+    is_node = isinstance(engine, Node)
+    files = list(engine.directory.rglob("*.segment" if is_node else "*"))
+    engine.open()
+    engine.search(query, Setting() if is_node else Setting(20, 4))
     report.row(
         engine=engine.name,
-        import_s=import_seconds,
-        segments=len(files),
-        opening_reads_percent=100 * first["read_mib"] * 2**20 / sum(file.stat().st_size for file in files),
-        first_search_ms=first["median_ms"],
-        heap_mib=process_figure(node.process.pid, "status", "RssAnon") / 1024,
+        fill_s=fill_seconds,
+        disk_mib=harness.disk_mib(engine.directory),
+        opening_reads_percent=100 * read_mib(engine) * 2**20 / sum(file.stat().st_size for file in files),
+        heap_mib=process_figure(engine.pid, "status", "RssAnon") / 1024,
     )
-    for cache, evicted in (("evicted", directory), ("filled", None)):
-        if not evicted:
-            search(node, data.queries[:QUERIES], None)
-        found, costs = search(node, data.queries[:QUERIES], evicted)
-        report.row(engine=engine.name, page_cache=cache, recall_at_10=data.recall(found), **costs)
+
+
+def measure(report: Report, data: Any, directory: Path, stack: contextlib.ExitStack) -> None:
+    budget_mib = round(data.rows.nbytes * BUDGET_PER_VECTOR_BYTE / 2**20)
+    report.note(f"{data.name}: {len(data.rows):,} points in a budget of {budget_mib} MiB")
+    nodes: list[Engine] = [Node(directory, data.rows.shape[1], budget_mib, encrypted) for encrypted in (False, True)]
+    names = filter(None, os.environ.get("BENCH_LIBRARIES", "lancedb,qdrant-edge").split(","))
+    engines = [*nodes, *(Library(directory, name) for name in names)]
+    numpy.save(directory / "rows.npy", data.rows)
+
+    def fill(engine: Engine) -> float:
+        began = time.perf_counter()
+        engine.fill(directory / "rows.npy")
+        return time.perf_counter() - began
+
+    for engine in engines:
+        stack.callback(engine.close)
+    with ThreadPoolExecutor(2) as two_at_once:
+        seconds = list(two_at_once.map(fill, engines))
+    for engine, took in zip(engines, seconds, strict=True):
+        wake(report, engine, data.queries[-1], took)
+    compare(report, data, "default", dict.fromkeys(nodes, Setting()))
+    best = {engine: best_settings(engine, data) for engine in engines}
+    for recall in RECALLS:
+        compare(report, data, f"recall {recall}", {one: best[one][recall] for one in engines if recall in best[one]})
 
 
 def main() -> None:
     report = Report("on_disk", "A collection of ten times the memory budget")
     for data in datasets.chosen(("million-768",)):
-        budget_mib = round(data.rows.nbytes * BUDGET_PER_VECTOR_BYTE / 2**20)
-        report.note(f"{data.name}: {len(data.rows):,} points in a budget of {budget_mib} MiB")
-        for name in ("waggle", "waggle, encrypted"):
-            with harness.data_directory() as directory:
-                settings = ["server.threads=2", f"tenancy.memory_budget_mb={budget_mib}"]
-                if name.endswith("encrypted"):
-                    key = pathlib.Path(directory, "master.key")
-                    key.touch(mode=0o600)
-                    key.write_text(secrets.token_hex(32))
-                    settings += ["tenancy.encryption.enabled=true", f"tenancy.encryption.key_file={key}"]
-                    settings += ["hub.tenant_isolation=storage"]
-                engine = Waggle(directory, name, settings, cores="0,1", on_disk=True)
-                try:
-                    measure(report, engine, data)
-                finally:
-                    engine.close()
+        with harness.data_directory() as directory, contextlib.ExitStack() as stack:
+            measure(report, data, Path(directory), stack)
     report.write()
 
 

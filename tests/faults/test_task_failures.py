@@ -33,7 +33,7 @@ def test_every_service_survives_exceptions(company, offloading):
         **{
             "hub.logs.enabled": "true",
             "hub.paths.create_collection": "POST /api/internal/{service}/user/{user_id}/collections",
-        }
+        },
     )
     node = world.node
     groups = {name.removeprefix("throw ") for name in fault_names(node) if name.startswith("throw ")}

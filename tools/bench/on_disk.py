@@ -8,7 +8,6 @@ rivals; the default is `lancedb,qdrant-edge`.
 import contextlib
 import os
 import statistics
-import time
 from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
@@ -85,7 +84,7 @@ def compare(report: Report, data: Any, aim: str, settings: dict[Engine, Setting]
         )
 
 
-def wake(report: Report, engine: Engine, query: Any, fill_seconds: float) -> None:
+def wake(report: Report, engine: Engine, query: Any) -> None:
     os.sync()
     evict(engine.directory.rglob("*"))
     is_node = isinstance(engine, Node)
@@ -94,7 +93,6 @@ def wake(report: Report, engine: Engine, query: Any, fill_seconds: float) -> Non
     engine.search(query, Setting() if is_node else Setting(20, 4))
     report.row(
         engine=engine.name,
-        fill_s=fill_seconds,
         disk_mib=harness.disk_mib(engine.directory),
         opening_reads_percent=100 * read_mib(engine) * 2**20 / sum(file.stat().st_size for file in files),
         heap_mib=process_figure(engine.pid, "status", "RssAnon") / 1024,
@@ -109,17 +107,12 @@ def measure(report: Report, data: Any, directory: Path, stack: contextlib.ExitSt
     engines = [*nodes, *(Library(directory, name) for name in names)]
     numpy.save(directory / "rows.npy", data.rows)
 
-    def fill(engine: Engine) -> float:
-        began = time.perf_counter()
-        engine.fill(directory / "rows.npy")
-        return time.perf_counter() - began
-
     for engine in engines:
         stack.callback(engine.close)
-    with ThreadPoolExecutor(2) as two_at_once:
-        seconds = list(two_at_once.map(fill, engines))
-    for engine, took in zip(engines, seconds, strict=True):
-        wake(report, engine, data.queries[-1], took)
+    with ThreadPoolExecutor(len(engines)) as all_at_once:
+        list(all_at_once.map(lambda engine: engine.fill(directory / "rows.npy"), engines))
+    for engine in engines:
+        wake(report, engine, data.queries[-1])
     compare(report, data, "default", dict.fromkeys(nodes, Setting()))
     best = {engine: best_settings(engine, data) for engine in engines}
     for recall in RECALLS:

@@ -91,7 +91,9 @@ class Node:
         self.open()
         self.node.call("POST", "/collections", {"name": "c", "dimension": self.dimension, "on_disk": True})
         control = [harness.program("wagglectl/wagglectl"), "--endpoint", f"http://127.0.0.1:{self.node.port}"]
-        subprocess.run([*control, "import", rows, "--collection", "c", "--start-id", "0"], check=True, capture_output=True)
+        subprocess.run(
+            [*control, "import", rows, "--collection", "c", "--start-id", "0"], check=True, stdout=subprocess.DEVNULL
+        )
         while not self.node.call("POST", "/collections/c/force-save")["flushed"]:
             pass
         self.close()
@@ -125,7 +127,13 @@ class Library:
 
     def __init__(self, parent: Path, name: str) -> None:
         self.name, self.directory = name, parent / name
-        self.command = [sys.executable, "-P", str(Path(__file__).with_name("disk_worker.py")), name, str(self.directory)]
+        self.command = [
+            sys.executable,
+            "-P",
+            str(Path(__file__).with_name("disk_worker.py")),
+            name,
+            str(self.directory),
+        ]
         self.environment = {**os.environ, "PYTHONPATH": pypi.installed("disk-libraries")}
         self.process: Any = None
         self.cold_files: list[str] = []
@@ -136,7 +144,7 @@ class Library:
 
     def fill(self, rows: Path) -> None:
         self.directory.mkdir()
-        subprocess.run([*self.command, rows], env=self.environment, check=True)
+        subprocess.run(["nice", *self.command, rows], env=self.environment, check=True)
 
     def answer(self) -> Any:
         return json.loads(self.process.stdout.readline() or sys.exit(f"{self.name} has ended"))

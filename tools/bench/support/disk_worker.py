@@ -73,7 +73,11 @@ class QdrantEdge:
     def search(self, query: Any, effort: int, oversampling: int) -> list[int]:
         edge = self.edge
         rescoring = edge.QuantizationSearchParams(rescore=True, oversampling=oversampling)
-        options = {"with_vector": False, "with_payload": False, "params": edge.SearchParams(effort, quantization=rescoring)}
+        options = {
+            "with_vector": False,
+            "with_payload": False,
+            "params": edge.SearchParams(effort, quantization=rescoring),
+        }
         return [hit.id for hit in self.shard.query(edge.QueryRequest(K, query=edge.Query.Nearest(query), **options))]
 
     @staticmethod

@@ -16,7 +16,8 @@ enum class layout : std::uint8_t { mixed, topic_by_segment, near_duplicates };
 /// Vectors of few true dimensions, as embeddings are.
 class embedding_source {
  public:
-  embedding_source() : basis_(noise(std::size_t{true_dimension} * dimension)) {}
+  explicit embedding_source(std::uint64_t seed)
+      : random_(seed), basis_(noise(std::size_t{true_dimension} * dimension)) {}
 
   std::vector<float> noise(std::size_t size) {
     std::vector<float> values(size);
@@ -32,7 +33,7 @@ class embedding_source {
   }
 
  private:
-  std::mt19937_64 random_{dimension};
+  std::mt19937_64 random_;
   std::normal_distribution<float> normal_;
   std::vector<float> basis_;
 };
@@ -92,7 +93,7 @@ struct searched_shard {
   }
 
   const std::vector<float> origin = std::vector<float>(dimension);
-  embedding_source source;
+  embedding_source source{dimension};
   disk_world world;
   model truth;
   shard_core core;

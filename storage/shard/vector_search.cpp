@@ -53,11 +53,6 @@ constexpr std::size_t ties_seen = 8;
 // A walk whose filter is asked afterwards looks for this many times the rows it needs, for the same recall as without one.
 constexpr double filtered_reach = 3;
 
-// One pass over the rows serves at most so many searches, which compare so many floats in all: well below a millisecond, after
-// which a job counts as a long one.
-constexpr std::size_t searches_together = 8;
-constexpr std::size_t floats_together = 8'000'000;
-
 /// Nearest last while it is a heap built with this.
 bool farther(const neighbor& a, const neighbor& b) { return b < a; }
 
@@ -493,19 +488,6 @@ result<std::vector<search_hits>> shard_view::search_each(views shards, std::span
   vector_search::scan_together(searches);
   std::transform(searches.begin(), searches.end(), out.begin(), [](vector_search& one) { return one.finish(); });
   return out;
-}
-
-std::size_t shard_view::together_max(views shards) {
-  if (line_of(shards)) return 1;
-  std::size_t floats = 1;
-  for (const auto& view : shards) {
-    for (const auto& part : view->parts()) {
-      if (!part.rows->has_default_column()) return 1;
-      if (const auto* file = part.rows->file(); file && file->graph()) return 1;
-      floats += part.count * view->dimension();
-    }
-  }
-  return std::clamp<std::size_t>(floats_together / floats, 1, searches_together);
 }
 
 result<search_hits> shard_view::search(const vector_query& query) const {

@@ -74,8 +74,14 @@ def test_replicas_share_one_object_and_survive_their_leader(start_world, any_buc
     tenant = world.tenant()
     vectors = tenant.fill(rows=5000)
 
+    def has_balanced_leaders():
+        leaders = world.cluster.shards().values()
+        return len(set(leaders)) == len(leaders) > 1
+
+    Cluster.wait_until(has_balanced_leaders)  # Until then, the node that the test kills may have ceased to lead.
+
     def has_files_everywhere():
-        tenant.client().seal("docs")  # A new cluster is still spreading its leaders, and followers fetch only theirs.
+        tenant.client().seal("docs")  # Followers fetch only the present leader's files.
         time.sleep(0.5)
         return all(tenant.files(node) for node in world.nodes)
 

@@ -134,7 +134,7 @@ result<spread_collections::chores> spread_collections::find_chores(const tenant_
       found.spread.push_back(std::move(record));
       continue;
     }
-    if (!may_spread() || with_.stays_at_home(record)) continue;
+    if (!may_spread() || record.offloaded() || with_.stays_at_home(record)) continue;
     const collection_reader reader(std::make_shared<const collection_record>(record), with_.node.kv, with_.node.time, {});
     const auto now = reader.summary();
     if (!now) return now.error();

@@ -25,6 +25,7 @@
 #include "net/rest/route_shapes.hpp"
 #include "net/rest/vectorizer_prefix.hpp"
 #include "storage/apply/annex.hpp"
+#include "storage/kv/store_damage.hpp"
 
 namespace waggle::rest {
 namespace {
@@ -429,6 +430,7 @@ boost::asio::awaitable<result<http_response>> pipeline::run(const route& to, han
   auto answer = co_await std::move(handling);
   // Encoding the hits has read their segments too.
   if (scope.only_reads() && scope.segments().met_damage()) answer = segment_reads::refusal();
+  if (!answer && scope.only_reads() && node_.members) answer = until_store_is_rebuilt(answer.error());
   outcome.seen = scope.seen();
   if (const auto& seen = outcome.seen; seen.searches > 0)
     tenants_.slow.note(tenant, system_clock().steady_us() - began_us, seen.collection, seen.k);

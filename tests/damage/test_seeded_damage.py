@@ -90,6 +90,7 @@ def salvage(world, damaged):
         backup = acme.call("POST", "/hub/backups", {"name": "rest", "format": "native", "skip_lost": True})["backup"]
         assert backup["lost_points"] == {"docs": len(lost)}
         acme.upsert(lost)
+        world.wait_until_healthy()
 
 
 def work_on(world, node):

@@ -84,6 +84,7 @@ def key_rotation(tenant):
 
 def distributed(tenant):
     yield
+    tenant.check()  # One that was offloaded before it was distributed has to return first.
     tenant.wait_until_distributed()
 
 

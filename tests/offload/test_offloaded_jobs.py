@@ -9,6 +9,7 @@ from client import Disconnected
 from cluster_nodes import Cluster
 from disk_collections import upsert
 from offload_world import when_served
+from spread_collections import groups_of
 
 
 def contents(points):
@@ -155,3 +156,20 @@ def test_an_offload_that_a_new_leader_abandons_is_begun_again(start_world, mock_
     assert (first["done"], first["collections"][0]["tier"]) == (False, "disk")
     tenant.offload()
     assert tenant.points() == before
+
+
+def test_one_that_is_due_for_distribution_waits_until_it_has_returned(start_world, mock_bucket):
+    world = start_world(mock_bucket, nodes=3)
+    idle, active = world.tenant(), world.tenant()
+    vectors = idle.fill(sharding={"shard_count": 2})
+    active.fill(sharding={"shard_count": 2})
+    before = contents(idle.points())
+    idle.offload()
+    world.operator().ok("POST", "/cluster/groups", {"total": 3})
+    Cluster.wait_until(lambda: groups_of(active.client(), "docs"))
+    time.sleep(3)  # A node looks for such collections every second.
+    assert idle.tier() == "bucket" and not groups_of(idle.client(), "docs")
+    assert idle.hits(vectors[4])[0][0] == "4"
+    Cluster.wait_until(lambda: groups_of(idle.client(), "docs"))
+    assert contents(idle.points()) == before
+    assert not any("was not spread" in node.log_path.read_text() for node in world.nodes)

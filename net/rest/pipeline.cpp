@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <exception>
 
+#include "actors/client/damaged_store.hpp"
 #include "actors/client/refusal.hpp"
 #include "actors/cluster/handover_gate.hpp"
 #include "actors/cluster/membership.hpp"
@@ -25,7 +26,6 @@
 #include "net/rest/route_shapes.hpp"
 #include "net/rest/vectorizer_prefix.hpp"
 #include "storage/apply/annex.hpp"
-#include "storage/kv/store_damage.hpp"
 
 namespace waggle::rest {
 namespace {

@@ -87,13 +87,4 @@ std::string known_store_damage(const damage_registry& registry) {
 
 bool is_store_damage(const failure& why) { return why.log_text.find(store_runbook) != std::string::npos; }
 
-failure until_store_is_rebuilt(failure why) {
-  const bool names_store = why.log_text.find("_node/kv/") != std::string::npos && !file_named_in(why.log_text).empty();
-  if (!is_file_damage(why) || !names_store) return why;
-  why.code = ec::not_ready;
-  why.message = "This node's store is damaged, and will be rebuilt from the other nodes; retry, or ask another node";
-  why.retry_after_seconds = 1;
-  return why;
-}
-
 }  // namespace waggle

@@ -25,7 +25,5 @@ void report_store_damage(damage_registry& registry, const std::filesystem::path&
 std::string known_store_damage(const damage_registry& registry);
 /// Whether the failure has such a message.
 bool is_store_damage(const failure& why);
-/// For a cluster's node, which rebuilds a damaged store: NOT_READY if a read has failed on that damage, else `why`.
-failure until_store_is_rebuilt(failure why);
 
 }  // namespace waggle

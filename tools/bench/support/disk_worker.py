@@ -22,8 +22,7 @@ class Lance:
     """Inverted lists over RaBitQ codes, which its cache keeps. `effort` is the number of lists that it probes."""
 
     def __init__(self, directory: Path) -> None:
-        self.library = importlib.import_module("lancedb")
-        self.database = self.library.connect(directory)
+        self.database = importlib.import_module("lancedb").connect(directory)
 
     def build(self, rows: Any) -> None:
         arrow = importlib.import_module("pyarrow")

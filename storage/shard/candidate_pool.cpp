@@ -13,6 +13,8 @@ namespace waggle {
 namespace {
 // The bounds are only nearly always right. So few candidates are all read, and a narrow filter is answered exactly.
 constexpr std::size_t all_read_max = 64;
+// A worker asks the disk for no more rows before it checks its work limit.
+constexpr std::size_t requested_max = 128;
 }  // namespace
 
 bool candidate_pool::suits(const searched_part& part) {
@@ -63,11 +65,12 @@ std::size_t candidate_pool::rescore() {
   std::ranges::sort(candidates_, {}, [](const candidate& one) { return std::tuple(one.estimate, one.part, one.row); });
   std::span<candidate> left = candidates_;
   std::size_t read = 0;
-  // Each batch is one wait for the disk, and tightens the bound for the next.
+  // Each batch waits for the disk, and tightens the bound for the next.
   for (auto size = left.size() <= all_read_max ? left.size() : 2 * limit_ + first_batch_more; !left.empty();
        size *= 2) {
     const auto batch = left.first(std::min(size, left.size()));
-    offer_batch(batch);
+    for (std::size_t first = 0; first < batch.size(); first += requested_max)
+      offer_batch(batch.subspan(first, std::min(requested_max, batch.size() - first)));
     read += batch.size();
     left = left.subspan(batch.size());
     const auto beyond = std::ranges::remove_if(left, [this](const candidate& one) { return !best_.wants(one.least); });

@@ -69,8 +69,8 @@ struct searched_shard {
     double recall = 0, vectors_read = 0;
   };
   /// The means over queries at this distance from stored points.
-  outcome search(const filter* accept, float radius = 0.5F) {
-    constexpr std::uint32_t queries = 40, limit = 10;
+  outcome search(const filter* accept, float radius = 0.5F, std::size_t limit = 10) {
+    constexpr std::uint32_t queries = 40;
     // A block holds four vectors, and one in four lies in two blocks.
     constexpr double blocks_per_vector = 1.25;
     const auto view = core.publish();
@@ -129,6 +129,7 @@ TEST_CASE("a search over many paged segments finds neighbours that share a segme
     const auto half = n_below(5000);
     CHECK(shard.search(nullptr).recall >= 0.98);
     CHECK(shard.search(&half).recall >= 0.98);
+    CHECK(shard.search(nullptr, 0.5F, 300).recall >= 0.98);
   }
 }
 

@@ -12,7 +12,7 @@ from cluster_world import INBOUND_SECRET, World
 from mock_hub import bearer
 from node import Node
 from ports import free_port
-from shared_vectors import ROWS, links
+from shared_vectors import ROWS, has_parity, links
 from tenant_model import Tenant
 
 OPERATOR = {"x-hivehub-service": INBOUND_SECRET}
@@ -57,7 +57,7 @@ class Template:
         def has_parity_everywhere():
             acme.seal()  # A new cluster is still spreading its leaders, and followers fetch only their leader's files.
             time.sleep(0.5)
-            return all(any(link.with_suffix(".parity").exists() for link in links(node)) for node in self.nodes)
+            return all(any(map(has_parity, links(node))) for node in self.nodes)
 
         Cluster.wait_until(has_parity_everywhere, 180)
         acme.upsert([f"fresh{n}" for n in range(20)])

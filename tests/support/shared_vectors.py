@@ -8,6 +8,7 @@ from cluster_nodes import Cluster
 
 ROWS, DIMENSION = 4200, 600
 RAW_BYTES = 4 * ROWS * DIMENSION
+PARITY_BYTES = 256 << 10
 
 
 def random_rows(seed=1, count=ROWS):
@@ -36,10 +37,18 @@ def links(node):
     return sorted(node.data_dir.glob("*/kv/*.vectors"))
 
 
+def has_parity(link):
+    """The node creates the file before it writes it, and takes only a whole one for parity."""
+    try:
+        return link.with_suffix(".parity").stat().st_size >= PARITY_BYTES
+    except FileNotFoundError:
+        return False
+
+
 def wait_until_shared(node):
     def is_shared():
         try:
-            linked = {link.stat().st_ino if link.with_suffix(".parity").exists() else None for link in links(node)}
+            linked = {link.stat().st_ino if has_parity(link) else None for link in links(node)}
             return linked and linked == {file.stat().st_ino for file in node.data_dir.glob("*/*/*/*.segment")}
         except FileNotFoundError:
             return False

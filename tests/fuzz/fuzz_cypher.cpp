@@ -76,8 +76,7 @@ void check_consistency(const graph& g) {
       const auto key = index_key(*index, g.view(index->entities, id));
       if (key.is_null()) return true;
       ++covered;
-      require(!g.scan_index(index->name, key, key, [&](entity_id found) { return found != id; }),
-              "an index finds its entity");
+      require(!g.seek_key(index->name, key, [&](entity_id found) { return found != id; }), "an index finds its entity");
       return true;
     });
     const auto counts = g.statistics(index->name);

@@ -25,6 +25,7 @@ class Result:
     deletes: bool
     steps: int
     peak_bytes: int
+    profile: dict | None
 
 
 class Graph:
@@ -54,11 +55,12 @@ class Graph:
         self._ask({"procedure": name, "inputs": inputs, "outputs": outputs, "rows": rows})
 
     def run(self, query, parameters=None, **options):
-        """The options are timeout_ms, memory_bytes, steps, rows_max, in_transaction and candidates."""
+        """The options are timeout_ms, memory_bytes, steps, rows_max, in_transaction, candidates and before_upgrade."""
         answer = self._ask({"query": query, "parameters": parameters or {}, **options})
         if "message" in answer:
             raise CypherError(answer)
         answer["rows"] = [[parse(cell) for cell in row] for row in answer["rows"]]
+        answer["profile"] = parse(answer["profile"])
         answer["counters"] = {name: count for name, count in answer["counters"].items() if count}
         return Result(**answer)
 

@@ -28,6 +28,12 @@ class Path:
     elements: list
 
 
+@dataclass
+class Point:
+    srid: int
+    coordinates: list
+
+
 class _Reader:
     def __init__(self, text):
         self.tokens = TOKEN.findall(text)[::-1]
@@ -84,6 +90,11 @@ class _Reader:
             return self.items("]", self.value)
         if token == "{":
             return dict(self.items("}", self.entry))
+        if token == "point":
+            self.expect("(")
+            members = self.value()
+            self.expect(")")
+            return Point(members["srid"], [members[axis] for axis in "xyz" if axis in members])
         return self.path() if token == "<" else _scalar(token)
 
 

@@ -6,7 +6,7 @@ import tempfile
 
 from cypher_client import Cypher, RefusedError
 from cypher_driver import CypherError
-from cypher_literals import Node, Path, Relationship
+from cypher_literals import Node, Path, Point, Relationship
 from node import Node as Process
 from packstream_values import Structure
 
@@ -73,7 +73,7 @@ class NodeGraph:
         try:
             answer = self._cypher.run(query, parameters)
         except RefusedError as refusal:
-            if refusal.response.status not in (400, 409):
+            if refusal.response.status not in (400, 404, 409):
                 raise
             error = refusal.response.json()["details"]
             raise CypherError(error | {"phase": PHASES[error["phase"]]}) from None
@@ -112,10 +112,12 @@ class NodeGraph:
                 return date_time_text(seconds + offset, nanoseconds) + offset_text(offset)
             case Structure("i", [seconds, nanoseconds, zone]):
                 # Bolt sends no offset with a zone, and Python's zone rules differ from ICU's before 1970.
-                offset = self._cypher.value("RETURN $moment.offsetSeconds", moment=value)
+                offset = self.run("RETURN $moment.offsetSeconds", {"moment": value}).rows[0][0]
                 return f"{date_time_text(seconds + offset, nanoseconds)}{offset_text(offset)}[{zone}]"
             case Structure("E", fields):
                 return duration_text(*fields)
+            case Structure("X" | "Y", [srid, *coordinates]):
+                return Point(srid, coordinates)
             case Structure():
                 raise ValueError(f"Bolt 5 has no {value}")
         return value

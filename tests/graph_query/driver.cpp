@@ -68,8 +68,9 @@ class test_analyzers final : public text_analyzers {
   std::string default_name() const override { return "words"; }
 
   /// `words` splits at ASCII punctuation and writes in lower case. `english` also drops "the" and a final "s".
-  void terms(std::string_view analyzer, std::string_view text, role,
+  void terms(const choice& chosen, std::string_view text, role,
              function_ref<void(std::string_view)> visit) const override {
+    const auto analyzer = chosen.name;
     const bool is_plain = analyzer == "whitespace";
     std::string term;
     for (const char c : (is_plain ? std::string(text) : to_lower(text)) + " ") {
@@ -85,6 +86,8 @@ class test_analyzers final : public text_analyzers {
 };
 
 const test_analyzers analyzers;
+/// Whether the present request is to write as release 0.2.0 did.
+bool before_upgrade = false;
 
 /// Proposes the ids of the request, whatever the query.
 candidate_source fixed_candidates(const json_value& ids) {
@@ -107,6 +110,7 @@ class session {
         std::chrono::steady_clock::now() + std::chrono::milliseconds(number(request, "timeout_ms", 300'000)),
         never_stopped);
     const char* phase = "compile time";
+    before_upgrade = request["before_upgrade"].present();
     try {
       const auto working = memory_graph::fork(committed_);
       const statement compiled(text, *working, procedures);
@@ -137,7 +141,10 @@ class session {
     options.limits = {number(request, "memory_bytes", options.limits.memory_bytes),
                       number(request, "steps", options.limits.steps)};
     if (request["in_transaction"].missing())
-      options.commit_batch = [&](const graph_changes& batch) { commit(working, batch); };
+      options.batches.commit = [&](const graph_changes& batch) {
+        commit(working, batch);
+        return true;
+      };
     std::string rows;
     json_writer cells(rows);
     cells.begin_array();
@@ -153,6 +160,7 @@ class session {
     out.member("columns", compiled.columns()).member_raw("rows", rows);
     out.member("writes", compiled.access().writes).member("deletes", compiled.access().deletes);
     out.member("steps", result.steps).member("peak_bytes", result.peak_bytes);
+    out.member("profile", literal_text(working, result.profile));
     const auto& n = result.counters;
     out.key("counters").begin_object();
     out.member("nodes_created", n.nodes_created).member("nodes_deleted", n.nodes_deleted);
@@ -189,7 +197,8 @@ class session {
     committed_ = std::move(next);
   }
 
-  std::shared_ptr<const memory_graph> committed_ = std::make_shared<memory_graph>(&analyzers);
+  std::shared_ptr<const memory_graph> committed_ =
+      std::make_shared<memory_graph>(&analyzers, [] { return !before_upgrade; });
 };
 
 }  // namespace

@@ -57,3 +57,14 @@ def test_the_duration_between_two_datetimes_leads_from_one_to_the_other(graph):
         pairs=pairs,
     )
     assert rows == [[end, end - start] for start, end in pairs]
+
+
+def test_every_zone_has_the_systems_offsets(graph):
+    names = sorted(zoneinfo.available_timezones() - {"localtime", "Factory"})
+    for month in (1, 7):
+        noon = datetime.datetime(2026, month, 15, 12)
+        found = graph.value(
+            "RETURN [name IN $names | datetime($at + '[' + name + ']').offsetSeconds]", names=names, at=noon.isoformat()
+        )
+        expected = [zoneinfo.ZoneInfo(name).utcoffset(noon).total_seconds() for name in names]
+        assert dict(zip(names, found, strict=True)) == dict(zip(names, expected, strict=True))

@@ -18,7 +18,7 @@ import pytest
         ("RETURN ▶010", "InvalidNumberLiteral", "0o"),
         ("▶LOAD CSV FROM 'file:///x' AS row RETURN row", "UnexpectedSyntax", "LOAD"),
         ("RETURN 1 ▶NOT IN [2]", "UnexpectedSyntax", "NOT x IN"),
-        ("MATCH ()-->▶{1,3}() RETURN 1", "UnexpectedSyntax", "*1..3"),
+        ("MATCH ()-->▶{3,1}() RETURN 1", "InvalidRelationshipPattern", "upper bound"),
         ("CREATE CONSTRAINT ▶ON (n:A) ASSERT n.x IS UNIQUE", "UnexpectedSyntax", "REQUIRE"),
         ("CALL { CREATE () } IN TRANSACTIONS ON ERROR ▶RETRY", "UnexpectedSyntax", "FAIL"),
         ("CYPHER ▶25 RETURN 1", "UnexpectedSyntax", "only version"),

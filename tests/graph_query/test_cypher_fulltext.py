@@ -68,7 +68,7 @@ def random_query(draw, documents, depth):
     return "(" + " ".join(map(str.__add__, signs, texts)) + ")^2", scores
 
 
-def test_scores_stay_exact_while_the_graph_changes(graph):
+def test_an_index_of_release_0_2_keeps_its_scores_while_the_graph_changes(graph):
     draw = random.Random(2)
     documents = {}
 
@@ -80,7 +80,7 @@ def test_scores_stay_exact_while_the_graph_changes(graph):
 
     for i in range(20):
         write(i)
-    graph.run("CREATE FULLTEXT INDEX text FOR (n:A|B) ON EACH [n.title, n.body]")
+    graph.run("CREATE FULLTEXT INDEX text FOR (n:A|B) ON EACH [n.title, n.body]", before_upgrade=True)
     with_hits = 0
     for _ in range(100):
         write(draw.randrange(30))
@@ -148,9 +148,7 @@ def test_the_syntax_of_queries(library, query, expected):
 @pytest.mark.parametrize(
     ("query", "words"),
     [
-        ("é [a TO b]", "character 3: ranges"),
-        ("a/b/", "regular expressions"),
-        ('"a b"~2', "proximity"),
+        ("é [a TO b", "character"),
         ('"a b', "never closed"),
         ("(a", "never closed"),
         ("a)", "closes nothing"),
@@ -158,7 +156,6 @@ def test_the_syntax_of_queries(library, query, expected):
         ("a AND", "expected"),
         ("a:b:c", "expected"),
         ("a~3", "0, 1 or 2"),
-        ("a~0.8", "0, 1 or 2"),
         ("a*~", "both"),
         ("a^", "number"),
         ("a\\", "backslash"),

@@ -249,7 +249,7 @@ def test_indexes_and_constraints_are_listed_and_dropped(graph):
     assert graph.run("CREATE INDEX FOR (n:A) ON (n.x, n.y)").counters == {"indexes_added": 1}
     assert graph.run("CREATE RANGE INDEX other IF NOT EXISTS FOR (n:A) ON (n.x, n.y)").counters == {}
     graph.rows("CREATE CONSTRAINT $name FOR ()-[r:T]-() REQUIRE r.id IS UNIQUE", name="one id")
-    assert graph.rows("SHOW INDEXES") == [
+    assert [row[:9] for row in graph.rows("SHOW INDEXES")] == [
         ["index_A_x_y", "RANGE", "NODE", ["A"], ["x", "y"], None, "ONLINE", 100.0, {"indexConfig": {}}],
         ["one id", "RANGE", "RELATIONSHIP", ["T"], ["id"], "one id", "ONLINE", 100.0, {"indexConfig": {}}],
     ]
@@ -279,6 +279,6 @@ def test_a_uniqueness_constraint_holds(graph, violation):
     graph.run("CREATE (:U {id: 1, same: 0}), (:U {id: 2, same: 0}), (:U), (:U), (:Other {id: 1})")
     error = graph.error(violation)
     assert error.name == "UniquenessViolation"
-    assert re.fullmatch(r"Constraint `\w+` allows only one U\(\w+\) with [\d.]+", error.message)
+    assert re.fullmatch(r"Node\(\d\) already exists with label `U` and property `\w+` = [\d.]+", error.message)
     # It is checked when the statement ends, so values can be swapped.
     assert graph.value("MATCH (n:U) SET n.id = 3 - n.id RETURN collect(n.id)") == [2, 1]

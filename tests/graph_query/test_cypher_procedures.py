@@ -46,10 +46,10 @@ def test_the_graph_is_described(graph):
     graph.run("CREATE (a:A {x: 1, at: datetime()})-[:T {w: 0.5}]->(:B:C), (:A {x: 1}), (a)-[:T]->(a)")
     graph.run("CREATE INDEX i FOR (n:A) ON (n.x)")
     assert sorted(graph.rows("CALL apoc.meta.data({sample: 1})")) == [
-        ["A", "T", 2, "RELATIONSHIP", ["A", "B", "C"], "node"],
-        ["A", "at", 1, "DATE_TIME", [], "node"],
-        ["A", "x", 2, "INTEGER", [], "node"],
-        ["T", "w", 1, "FLOAT", [], "relationship"],
+        ["A", "T", 2, "RELATIONSHIP", ["A", "B", "C"], "node", False, False, False],
+        ["A", "at", 1, "DATE_TIME", [], "node", False, False, False],
+        ["A", "x", 2, "INTEGER", [], "node", False, True, False],
+        ["T", "w", 1, "FLOAT", [], "relationship", False, False, False],
     ]
     assert graph.rows("CALL apoc.schema.nodes()") == [["i", "A", ["x"], "RANGE", 2, 0.5]]
     assert graph.rows(

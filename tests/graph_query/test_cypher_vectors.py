@@ -134,12 +134,11 @@ def test_a_wrong_search_is_refused(graph, call, error_type, words):
 @pytest.mark.parametrize(
     ("rest", "words"),
     [
-        ("(n:A) ON n.v", "vector.dimensions"),
         ("(n:A) ON n.v OPTIONS {indexConfig: {`vector.dimensions`: 0}}", "1 to 65536"),
         ("(n:A) ON n.v OPTIONS {indexConfig: {`vector.dimensions`: 4294967297}}", "1 to 65536"),
         ("(n:A) ON n.v OPTIONS {indexConfig: {`vector.dimensions`: '2'}}", "INTEGER"),
         ("(n:A) ON n.v OPTIONS {indexConfig: {`vector.similarity_function`: 'dot'}}", "'dot'"),
-        ("(n:A) ON n.v OPTIONS {indexConfig: {`vector.hnsw.m`: 8}}", "vector.hnsw.m"),
+        ("(n:A) ON n.v OPTIONS {indexConfig: {`vector.hnsw.m`: 0}}", "vector.hnsw.m"),
         ("(n:A) ON n.v OPTIONS {indexConfig: {`fulltext.analyzer`: 'words'}}", "fulltext.analyzer"),
         ("(n:A) ON n.v OPTIONS {other: 1}", "`other`"),
         ("(n:A) ON n.v OPTIONS 1", "MAP"),

@@ -10,6 +10,7 @@ LENGTHS = (">B", ">H", ">I")
 MARKERS = {str: (0x80, 0xD0), list: (0x90, 0xD4), dict: (0xA0, 0xD8)}
 SHORT = {short: kind for kind, (short, _) in MARKERS.items()}
 LONG = {first + n: (kind, form) for kind, (_, first) in MARKERS.items() for n, form in enumerate(LENGTHS)}
+LONG |= {0xCC + n: (bytes, form) for n, form in enumerate(LENGTHS)}
 
 
 @dataclass
@@ -41,6 +42,8 @@ def pack(value):
         case str():
             encoded = value.encode()
             return _head(str, len(encoded)) + encoded
+        case bytes():
+            return struct.pack(">BI", 0xCE, len(value)) + value
         case list():
             return _head(list, len(value)) + b"".join(map(pack, value))
         case dict():
@@ -66,6 +69,8 @@ class _Reader:
     def sized(self, kind, length):
         if kind is str:
             return self.take(length).decode()
+        if kind is bytes:
+            return self.take(length)
         if kind is list:
             return [self.value() for _ in range(length)]
         entries = {self.value(): self.value() for _ in range(length)}

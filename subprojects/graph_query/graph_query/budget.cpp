@@ -21,7 +21,7 @@ void budget::poll() {
 }
 
 void budget::require(std::size_t bytes) {
-  if (!active || bytes <= active->limits_.memory_bytes - active->bytes_) return;
+  if (fits(bytes)) return;
   fail(errors::out_of_memory,
        "The statement needs more than {} bytes of memory; filter earlier, add a LIMIT, or write in batches",
        active->limits_.memory_bytes);

@@ -32,10 +32,14 @@ class budget {
 
   /// Fails unless so many more bytes fit. Call it before an allocation whose size the user chooses.
   static void require(std::size_t bytes);
+  static bool fits(std::size_t bytes) { return !active || bytes <= active->limits_.memory_bytes - active->bytes_; }
   static void charge(std::size_t bytes);
   static void release(std::size_t bytes) noexcept;
   /// Fails if a value would not fit once the parts that it shares are written out.
   static void check_weight(std::size_t bytes);
+
+  /// What the thread's statement holds now.
+  static std::size_t bytes_in_use() { return active ? active->bytes_ : 0; }
 
   std::uint64_t steps() const { return steps_; }
   std::size_t peak_bytes() const { return peak_bytes_; }

@@ -18,7 +18,9 @@ inline constexpr offset no_offset = UINT32_MAX;
 struct error_code {
   std::string_view type;
   std::string_view name;
-  bool operator==(const error_code&) const = default;
+  /// Tells apart errors that openCypher gives one name. It is Neo4j's word for the case.
+  std::string_view reason = {};
+  bool operator==(const error_code& other) const { return type == other.type && name == other.name; }
 };
 
 namespace errors {
@@ -55,6 +57,7 @@ inline constexpr error_code invalid_delete{"SyntaxError", "InvalidDelete"};
 inline constexpr error_code merge_of_null{"SemanticError", "MergeReadOwnWrites"};
 inline constexpr error_code same_endpoints{"SemanticError", "ShortestPathCommonEndNodes"};
 inline constexpr error_code cannot_commit{"SemanticError", "CannotCommitInTransaction"};
+inline constexpr error_code unknown_database{"SemanticError", "DatabaseNotFound"};
 inline constexpr error_code wrong_type{"TypeError", "InvalidArgumentType"};
 inline constexpr error_code wrong_argument{"TypeError", "InvalidArgumentValue"};
 inline constexpr error_code key_not_string{"TypeError", "MapElementAccessByNonString"};
@@ -72,6 +75,11 @@ inline constexpr error_code unknown_procedure{"ProcedureError", "ProcedureNotFou
 inline constexpr error_code schema_conflict{"SchemaError", "AlreadyExists"};
 inline constexpr error_code owned_index{"SchemaError", "IndexBelongsToConstraint"};
 inline constexpr error_code schema_not_found{"SchemaError", "NotFound"};
+inline constexpr error_code not_finalized{"SchemaError", "UpgradeNotFinalized"};
+inline constexpr error_code embedding_replaced{"StorageError", "EmbeddingReplaced"};
+inline constexpr error_code embedding_damaged{"StorageError", "EmbeddingDamaged"};
+inline constexpr error_code store_unavailable{"StorageError", "StoreUnavailable"};
+inline constexpr error_code terminated{"LimitExceeded", "Terminated"};
 inline constexpr error_code too_complex{"LimitExceeded", "StatementTooComplex"};
 inline constexpr error_code too_large{"LimitExceeded", "ValueTooLarge"};
 inline constexpr error_code too_many_indexes{"LimitExceeded", "TooManyIndexes"};

@@ -22,6 +22,8 @@ inline constexpr std::size_t indexes = 256;
 /// Labels, and properties, of one index.
 inline constexpr std::size_t index_members = 256;
 inline constexpr std::size_t vector_dimensions = 65536;
+inline constexpr std::size_t hnsw_m = 512;
+inline constexpr std::size_t hnsw_ef_construction = 3200;
 /// Words, phrases and groups of one full-text query.
 inline constexpr std::size_t text_query_clauses = 1024;
 inline constexpr std::size_t text_query_nesting = 20;

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <optional>
 
+#include "graph_query/executor/profiler.hpp"
 #include "graph_query/planner/planner.hpp"
 #include "graph_query/semantics/binder.hpp"
 #include "graph_query/syntax/parser.hpp"
@@ -39,18 +41,19 @@ statement::statement(std::string_view text, const graph& g, const procedure_cata
   bind_statement(facts, tree.root);
   // Subqueries may be inside each other, so their depths are added up.
   std::size_t depth = 0;
-  const auto planned = [&, explains = tree.explain](const query& q, duplicates rows) {
+  const auto planned = [&, explains = tree.explain || tree.profile](query& q, duplicates rows, expression* owner) {
     plan_builder builder(g, explains);
-    plan_query(q, builder, rows);
+    rewrite_query(q);
+    if (!owner || !plan_degree(*owner, builder)) plan_query(q, builder, rows);
     depth += builder.plan() ? builder.plan()->depth : 0;
     check_plan_depth(depth);
     return builder.plan();
   };
   for (auto* e : facts.subqueries) {
     const bool wants_one_row = e->kind == expression_kind::exists || e->kind == expression_kind::pattern;
-    e->plan = planned(*e->subquery, wants_one_row ? duplicates::are_ignored : duplicates::matter);
+    e->plan = planned(*e->subquery, wants_one_row ? duplicates::are_ignored : duplicates::matter, e);
   }
-  plan = planned(tree.root, duplicates::matter);
+  plan = planned(tree.root, duplicates::matter, nullptr);
   for (const auto& column : tree.root.columns) columns.push_back(column.name);
   if (tree.explain) columns = {"operator", "details", "estimated_rows"};
 }
@@ -78,15 +81,19 @@ run_result statement::run(graph& g, const value& parameters, const run_options& 
   }
   check_parameters(parameters);
   const auto& facts = compiled_->facts;
-  context c{g,
-            {g, options.transaction_time, options.statement_time},
-            graph_writer(g),
-            options.commit_batch,
+  std::optional<profiler> profile;
+  auto& used = compiled_->tree.profile ? profile.emplace(g, compiled_->plan).counted_graph() : g;
+  context c{used,
+            {used, options.transaction_time, options.statement_time},
+            graph_writer(used),
+            options.batches,
             options.nearest,
+            facts.procedures,
             value_list(facts.slot_count),
             {},
             std::vector<token>(facts.symbol_count, no_token),
-            std::vector<entity_parts>(facts.slot_count)};
+            std::vector<entity_parts>(facts.slot_count),
+            profile ? &*profile : nullptr};
   for (const auto& p : facts.parameters) c.parameters.push_back(*find(parameters.as_map(), p.name));
   const auto& returned = compiled_->tree.root.columns;
   value_list row(returned.size());
@@ -97,8 +104,9 @@ run_result statement::run(graph& g, const value& parameters, const run_options& 
     }
     return row.empty() || rows(row);
   });
-  auto changes = c.writer.finish();
-  return {c.writer.counters(), std::move(changes), allowance.steps(), allowance.peak_bytes()};
+  auto report = profile ? profile->report() : value();
+  auto changes = c.writer.finish(options.ends_transaction);
+  return {c.writer.counters(), std::move(changes), allowance.steps(), allowance.peak_bytes(), std::move(report)};
 }
 
 }  // namespace waggle::graph_query

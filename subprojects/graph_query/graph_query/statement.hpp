@@ -17,18 +17,25 @@
 
 namespace waggle::graph_query {
 
-/// Makes the changes so far durable, or throws. The statement goes on with the same graph.
-using batch_committer = std::function<void(const graph_changes&)>;
+/// The transactions of IN TRANSACTIONS. Each function may throw, or give the statement's graph a newer state.
+struct batch_transactions {
+  /// It may be empty.
+  std::function<void()> begin;
+  /// Makes the batch durable. After false it is rolled back, and run again.
+  std::function<bool(const graph_changes&)> commit;
+};
 
 struct run_options {
   budget_limits limits;
   /// In nanoseconds since 1970.
   std::int64_t transaction_time = 0;
   std::int64_t statement_time = 0;
-  /// Without it, IN TRANSACTIONS is refused.
-  batch_committer commit_batch;
+  /// Without `commit`, IN TRANSACTIONS is refused.
+  batch_transactions batches;
   /// To its candidates come the entities that the statement has changed, and all are scored from their properties.
   candidate_source nearest = {};
+  /// Otherwise a later statement may delete the relationships of a deleted node; see `check_deleted_nodes`.
+  bool ends_transaction = true;
 };
 
 struct run_result {
@@ -37,6 +44,8 @@ struct run_result {
   graph_changes changes;
   std::uint64_t steps = 0;
   std::size_t peak_bytes = 0;
+  /// Null without PROFILE; see `profiler::report`.
+  value profile = {};
 };
 
 /// Takes one value per column, and returns false if it wants no more rows. All writes happen even then.

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "graph_query/statement.hpp"
+#include "graph_query/store/index_rules.hpp"
 #include "graph_query/store/memory_graph.hpp"
 
 using namespace waggle::graph_query;
@@ -21,7 +22,7 @@ class split_at_spaces final : public text_analyzers {
  public:
   std::vector<std::string> names() const override { return {"spaces"}; }
   std::string default_name() const override { return "spaces"; }
-  void terms(std::string_view, std::string_view text, role, function_ref<void(std::string_view)> visit) const override {
+  void terms(const choice&, std::string_view text, role, function_ref<void(std::string_view)> visit) const override {
     while (!text.empty()) {
       const auto word = text.substr(0, text.find(' '));
       visit(word);
@@ -103,7 +104,7 @@ TEST_CASE("a definition that no statement could make is refused") {
       [](index_definition& d) { d.properties.clear(); },
       [](index_definition& d) { d.unique = true; },
       [](index_definition& d) { d.more_labels = {1}; },
-      [](index_definition& d) { d.dimensions = 0; },
+      [](index_definition& d) { d.dimensions = 1 << 20; },
       [](index_definition& d) { d.analyzer = "spaces"; },
       [](index_definition& d) { d.kind = index_kind::range; },
       [](index_definition& d) { d = {"f", d.entities, d.label, d.properties, false, index_kind::fulltext}; },

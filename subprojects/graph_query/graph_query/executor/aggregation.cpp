@@ -109,6 +109,7 @@ class accumulator {
   }
 
   value deviation(long double degrees) const {
+    if (count_ == 0) return {};
     return value::floating(count_ < 2 ? 0 : static_cast<double>(std::sqrt(squares_ / degrees)));
   }
 

@@ -5,20 +5,23 @@
 #include <string>
 #include <vector>
 
+#include "graph_query/executor/list_lookup.hpp"
 #include "graph_query/functions/functions.hpp"
 #include "graph_query/statement.hpp"
 #include "graph_query/store/writer.hpp"
 #include "graph_query/syntax/expression.hpp"
-#include "graph_query/values/regex.hpp"
 
 namespace waggle::graph_query {
+
+class profiler;
 
 struct context {
   const graph& data;
   environment env;
   graph_writer writer;
-  const batch_committer& commit_batch;
+  const batch_transactions& batches;
   const candidate_source& nearest;
+  const procedure_catalog& procedures;
   /// The current row. Operators change their own slots in place and pass control on.
   value_list row;
   value_list parameters;
@@ -26,7 +29,9 @@ struct context {
   std::vector<token> tokens;
   /// By slot: what operators have read of the entities in it.
   std::vector<entity_parts> parts_read;
-  std::vector<std::unique_ptr<regex>> regex_cache;
+  /// Null without PROFILE.
+  profiler* profile = nullptr;
+  list_lookup lists;
 
   /// `no_token` if the graph does not know the name yet.
   token token_of(const symbol& name) {

@@ -6,11 +6,14 @@
 #include <optional>
 
 #include "graph_query/executor/plan.hpp"
+#include "graph_query/functions/spatial_functions.hpp"
+#include "graph_query/store/embedding.hpp"
 #include "graph_query/store/entities.hpp"
 #include "graph_query/syntax/clauses.hpp"
 #include "graph_query/temporal/components.hpp"
 #include "graph_query/values/arithmetic.hpp"
 #include "graph_query/values/comparison.hpp"
+#include "graph_query/values/type_spec.hpp"
 #include "graph_query/values/unicode.hpp"
 
 namespace waggle::graph_query {
@@ -26,12 +29,13 @@ truth truth_of(const expression& e, context& c) {
   return v.is_null() ? truth() : v.as_boolean();
 }
 
-value or_null(const value* found) { return found ? *found : value(); }
+value or_null(const value* found) { return found ? readable(*found) : value(); }
 
 value member_of(const value& subject, const std::string& key, token key_token, context& c) {
   if (subject.is_in(types::entity)) return or_null(find(*existing(c.data, subject).properties, key_token));
   if (subject.is(value_type::map)) return or_null(find(subject.as_map(), key));
   if (subject.is_in(types::temporal | types::duration)) return component_of(subject, key);
+  if (subject.is(value_type::point)) return component_of(subject.as_point(), key);
   if (subject.is_null()) return {};
   fail(errors::wrong_type, "Type {} has no property `{}`", name_of(subject.type()), key);
 }
@@ -49,7 +53,16 @@ const value& property_in_place(const expression& e, context& c, value& result) {
   c.parts_read[subject.variable] |= parts::properties;
   const auto* node = owner.is(value_type::node) ? c.data.node(owner.id()) : nullptr;
   const auto* found = find(node ? node->properties : *existing(c.data, owner).properties, c.token_of(e.name));
+  if (found && found->is(value_type::embedding)) return result = readable(*found);
   return found ? *found : null;
+}
+
+/// Whether it is null, without reading an embedding.
+bool is_absent(const expression& e, context& c) {
+  const bool is_of_variable = e.kind == expression_kind::property && e.operand(0).kind == expression_kind::variable;
+  if (!is_of_variable || !c.row[e.operand(0).variable].is_in(types::entity)) return evaluate(e, c).is_null();
+  c.parts_read[e.operand(0).variable] |= parts::properties;
+  return !find(*existing(c.data, c.row[e.operand(0).variable]).properties, c.token_of(e.name));
 }
 
 value element_at(const value& subject, const value& index, context& c) {
@@ -96,7 +109,8 @@ value map_of(const expression& e, context& c) {
   if (first != 0 && subject.is_null()) return {};
   const auto is_all = [](const expression_ptr& entry) { return entry->kind == expression_kind::all_properties; };
   // The other entries override those of `.*`, wherever it stands.
-  auto entries = std::ranges::any_of(e.operands, is_all) ? properties_of(c.data, subject).as_map() : value_map();
+  auto entries =
+      std::ranges::any_of(e.operands, is_all) ? properties_of(c.data, subject, e.keys).as_map() : value_map();
   entries.reserve(entries.size() + e.keys.size());
   for (std::size_t i = 0; i < e.keys.size(); ++i) {
     const auto& entry = e.operands[first + i];
@@ -150,10 +164,8 @@ truth comparison_chain(const expression& e, context& c) {
 
 truth is_among(const expression& e, context& c) {
   const auto item = evaluate(e.operand(0), c);
-  const auto list = evaluate_as(types::list, "IN", e.operand(1), c);
-  if (list.is_null()) return {};
-  budget::spend(list.as_list().size());
-  return fold_terms(true, list.as_list().size(), [&](std::size_t i) { return equals(item, list.as_list()[i]); });
+  const auto list = evaluate(e.operand(1), c);
+  return list.is_null() ? truth() : c.lists.contains(list, item);
 }
 
 truth odd_number_true(const expression& e, context& c) {
@@ -167,14 +179,6 @@ truth odd_number_true(const expression& e, context& c) {
   return unknown ? truth() : odd;
 }
 
-regex& compiled_regex(const std::string& pattern, context& c) {
-  constexpr std::size_t cached_max = 8;
-  for (const auto& known : c.regex_cache)
-    if (known->pattern() == pattern) return *known;
-  if (c.regex_cache.size() == cached_max) c.regex_cache.pop_back();
-  return *c.regex_cache.emplace_back(std::make_unique<regex>(pattern));
-}
-
 truth text_test(const expression& e, context& c) {
   const auto left = evaluate(e.operand(0), c);
   const auto right = evaluate(e.operand(1), c);
@@ -186,15 +190,18 @@ truth text_test(const expression& e, context& c) {
     case expression_kind::starts_with: return text.starts_with(part);
     case expression_kind::ends_with: return text.ends_with(part);
     case expression_kind::contains: return find_text(text, part) != std::string_view::npos;
-    default: return compiled_regex(part, c).matches(text);
+    default: return c.env.regexes.compiled(part).matches(text);
   }
 }
 
 value chosen_branch(const expression& e, context& c) {
   const auto subject = e.operands[0] ? evaluate(e.operand(0), c) : value();
-  for (std::size_t i = 2; i < e.operands.size(); i += 2)
-    if (e.operands[0] ? equals(subject, evaluate(e.operand(i), c)) == true : holds(e.operand(i), c))
+  if (e.variable != no_slot) c.row[e.variable] = subject;
+  for (std::size_t i = 2; i < e.operands.size(); i += 2) {
+    const bool is_condition = !e.operands[0] || e.operand(i).kind == expression_kind::case_test;
+    if (is_condition ? holds(e.operand(i), c) : equals(subject, evaluate(e.operand(i), c)) == true)
       return evaluate(e.operand(i + 1), c);
+  }
   return e.operands[1] ? evaluate(e.operand(1), c) : value();
 }
 
@@ -220,7 +227,7 @@ value first_not_null(const expression& e, context& c) {
   return {};
 }
 
-truth quantified(const expression& e, const value_list& items, context& c) {
+truth quantified(const expression& e, std::span<const value> items, context& c) {
   const auto term = [&](std::size_t i) {
     c.row[e.variable] = items[i];
     return truth_of(e.operand(1), c);
@@ -239,19 +246,19 @@ truth quantified(const expression& e, const value_list& items, context& c) {
 }
 
 value iterate(const expression& e, context& c) {
-  const auto list = evaluate_as(types::list, "IN", e.operand(0), c);
+  const auto list = evaluate(e.operand(0), c);
   if (list.is_null()) return {};
   if (e.kind == expression_kind::reduce) {
     c.row[e.accumulator] = evaluate(e.operand(1), c);
-    for (const auto& item : list.as_list()) {
+    for (const auto& item : items_or_itself(list)) {
       c.row[e.variable] = item;
       c.row[e.accumulator] = evaluate(e.operand(2), c);
     }
     return std::move(c.row[e.accumulator]);
   }
-  if (e.kind != expression_kind::comprehension) return value_of(quantified(e, list.as_list(), c));
+  if (e.kind != expression_kind::comprehension) return value_of(quantified(e, items_or_itself(list), c));
   value_list results;
-  for (const auto& item : list.as_list()) {
+  for (const auto& item : items_or_itself(list)) {
     budget::spend();
     c.row[e.variable] = item;
     if (!e.operands[1] || holds(e.operand(1), c)) results.push_back(e.operands[2] ? evaluate(e.operand(2), c) : item);
@@ -294,6 +301,7 @@ value label_test(const expression& e, context& c) {
 value subquery_result(const expression& e, context& c) {
   if (e.kind == expression_kind::exists || e.kind == expression_kind::pattern)
     return value::boolean(!run(e.plan, c, [] { return false; }));
+  if (e.variable != no_slot) return run(e.plan, c, [] { return false; }) ? value::integer(0) : c.row[e.variable];
   std::int64_t count = 0;
   value_list items;
   reservation memory;
@@ -328,6 +336,7 @@ value compute(const expression& e, context& c) {
     case kind::negation: return negate(evaluate(e.operand(0), c));
     case kind::unary_plus: return evaluate_as(types::number | types::duration, "A sign", e.operand(0), c);
     case kind::add: return binary(add, e, c);
+    case kind::concatenate: return binary(joined, e, c);
     case kind::subtract: return binary(subtract, e, c);
     case kind::multiply: return binary(multiply, e, c);
     case kind::divide: return binary(divide, e, c);
@@ -339,8 +348,11 @@ value compute(const expression& e, context& c) {
     case kind::contains:
     case kind::matches: return value_of(text_test(e, c));
     case kind::in: return value_of(is_among(e, c));
-    case kind::is_null: return value::boolean(evaluate(e.operand(0), c).is_null());
-    case kind::is_not_null: return value::boolean(!evaluate(e.operand(0), c).is_null());
+    case kind::is_null: return value::boolean(is_absent(e.operand(0), c));
+    case kind::is_not_null: return value::boolean(!is_absent(e.operand(0), c));
+    case kind::has_type: return value::boolean(e.tested_type->contains(evaluate(e.operand(0), c)));
+    case kind::case_test: return evaluate(e.operand(0), c);
+    case kind::case_subject: return c.row[e.variable];
     case kind::logical_not: {
       const auto t = truth_of(e.operand(0), c);
       return t ? value::boolean(!*t) : value();

@@ -1,14 +1,20 @@
 #include "graph_query/executor/plan.hpp"
 
+#include "graph_query/executor/profiler.hpp"
+
 namespace waggle::graph_query {
 
 bool run(const plan_ptr& plan, context& c, consumer emit) {
   budget::spend();
   if (!plan) return emit();
-  if (plan->per_stream) return plan->per_stream(c, [&](consumer take) { return run(plan->input, c, take); }, emit);
-  return run(plan->input, c, [&] {
+  return c.profile ? c.profile->run(*plan, c, emit) : run_operator(*plan, c, emit);
+}
+
+bool run_operator(const plan_operator& op, context& c, consumer emit) {
+  if (op.per_stream) return op.per_stream(c, [&](consumer take) { return run(op.input, c, take); }, emit);
+  return run(op.input, c, [&] {
     budget::spend();
-    return plan->per_row(c, emit);
+    return op.per_row(c, emit);
   });
 }
 

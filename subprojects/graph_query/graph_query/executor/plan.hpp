@@ -28,7 +28,7 @@ using plan_ptr = std::shared_ptr<const plan_operator>;
 
 struct plan_operator {
   std::string_view name;
-  /// Only filled for EXPLAIN.
+  /// Only filled for EXPLAIN and PROFILE.
   std::string details;
   double estimated_rows = 1;
   /// How many operators can be on the stack at once when it runs.
@@ -42,6 +42,8 @@ struct plan_operator {
 };
 
 bool run(const plan_ptr& plan, context& c, consumer emit);
+/// The same, but no profiler counts this operator.
+bool run_operator(const plan_operator& op, context& c, consumer emit);
 
 /// Some slots of many rows, charged to the budget.
 class row_buffer {

@@ -36,6 +36,18 @@ bool unwind_range(const unwind_clause& clause, context& c, consumer emit) {
   return true;
 }
 
+/// Of rows that begin with their sort keys.
+struct row_order {
+  const std::vector<sort_item>& keys;
+
+  bool operator()(const value_list& a, const value_list& b) const {
+    budget::spend(keys.size());
+    for (std::size_t i = 0; i < keys.size(); ++i)
+      if (const auto result = order(a[i], b[i]); std::is_neq(result)) return std::is_lt(result) != keys[i].descending;
+    return false;
+  }
+};
+
 /// SIZE_MAX if all rows are needed, or if evaluating SKIP and LIMIT again could give other numbers.
 std::size_t rows_needed(const projection_clause& clause, context& c) {
   if (!clause.limit || is_volatile(*clause.limit) || (clause.skip && is_volatile(*clause.skip))) return SIZE_MAX;
@@ -89,7 +101,7 @@ row_step call_procedure(const call_clause& clause) {
       return emit();
     };
     const bool wanted =
-        callee.call({arguments, c.data, callee.writes ? &c.writer : nullptr, yield, c.writer, c.nearest});
+        callee.call({arguments, c.data, callee.writes ? &c.writer : nullptr, yield, c.writer, c.nearest, c.procedures});
     return callee.outputs.empty() ? emit() : wanted;
   };
 }
@@ -108,12 +120,7 @@ stream_step distinct_rows(std::vector<slot> key) {
 stream_step sort_rows(const projection_clause& clause, std::vector<slot> carried) {
   return [&clause, carried = std::move(carried)](context& c, row_source input, consumer emit) {
     const auto& keys = clause.order;
-    const auto comes_before = [&](const value_list& a, const value_list& b) {
-      budget::spend(keys.size());
-      for (std::size_t i = 0; i < keys.size(); ++i)
-        if (const auto result = order(a[i], b[i]); std::is_neq(result)) return std::is_lt(result) != keys[i].descending;
-      return false;
-    };
+    const row_order comes_before{keys};
     const auto needed = rows_needed(clause, c);
     // Each holds its sort keys, then the carried values.
     std::vector<value_list> rows;
@@ -141,6 +148,32 @@ stream_step sort_rows(const projection_clause& clause, std::vector<slot> carried
       if (!emit()) return false;
     }
     return true;
+  };
+}
+
+stream_step sort_ties(const projection_clause& clause, std::vector<slot> carried) {
+  return [&clause, carried = std::move(carried)](context& c, row_source input, consumer emit) {
+    std::vector<value_list> ties;
+    reservation memory;
+    const auto load = [&](const value_list& row) {
+      for (std::size_t i = 0; i < carried.size(); ++i) c.row[carried[i]] = row[clause.order.size() + i];
+      return true;
+    };
+    const auto emit_ties = [&] {
+      std::stable_sort(ties.begin(), ties.end(), row_order{clause.order});
+      return std::ranges::all_of(std::exchange(ties, {}), [&](const value_list& row) { return load(row) && emit(); });
+    };
+    const auto take_row = [&] {
+      value_list next;
+      for (const auto& item : clause.order) next.push_back(evaluate(*item.key, c));
+      for (const auto s : carried) next.push_back(c.row[s]);
+      // The operators before this one go on with the row as they left it.
+      if (!ties.empty() && std::is_neq(order(ties[0][0], next[0])) && !(emit_ties() && load(next))) return false;
+      memory.grow_to((ties.size() + 1) * bytes_of_row(next.size()));
+      ties.push_back(std::move(next));
+      return true;
+    };
+    return input(take_row) && emit_ties();
   };
 }
 

@@ -19,6 +19,8 @@ stream_step distinct_rows(std::vector<slot> key);
 stream_step aggregate_rows(const projection_clause& clause);
 /// Stable. It keeps only `carried` of each row, and with a constant LIMIT only the rows that can be within it.
 stream_step sort_rows(const projection_clause& clause, std::vector<slot> carried);
+/// The same for rows that come in the order of the first key.
+stream_step sort_ties(const projection_clause& clause, std::vector<slot> carried);
 stream_step skip_and_limit(const projection_clause& clause);
 
 /// Runs the branch for each row. If it yields nothing, the row goes on with nulls in `introduced`.

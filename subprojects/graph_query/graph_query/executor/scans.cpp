@@ -31,23 +31,49 @@ bool emit_scanned(scan_target target, context& c, consumer emit, function_ref<bo
   return scan([&](entity_id id) { return !waiting.add(id) || emit_waiting(); }) && emit_waiting();
 }
 
-bool emit_range(scan_target target, const std::string& index, const value& low, const value& high, context& c,
-                consumer emit) {
-  return emit_scanned(target, c, emit,
-                      [&](graph::id_visitor visit) { return c.data.scan_index(index, low, high, visit); });
-}
-
 /// Visits the value, or with `many` its distinct elements. Null equals nothing, and is skipped.
 bool for_each_sought(const expression& sought, bool many, context& c, function_ref<bool(const value&)> visit) {
-  const auto given = evaluate_as(many ? types::list : types::any, "IN", sought, c);
+  const auto given = evaluate(sought, c);
   if (given.is_null()) return true;
-  if (!many) return visit(given);
+  if (!many || !given.is(value_type::list)) return visit(given);
   row_table seen(1);
   for (const auto& item : given.as_list()) {
     budget::spend();
     if (!item.is_null() && seen.insert({&item, 1}).is_new && !visit(item)) return false;
   }
   return true;
+}
+
+bool emit_range(const index_seek& seek, const index_range& range, context& c, consumer emit) {
+  return emit_scanned(seek.target, c, emit,
+                      [&](graph::id_visitor visit) { return c.data.scan_index(seek.index, range, visit); });
+}
+
+/// `known` has a value for some of the keys.
+bool emit_sought(const index_seek& seek, value_list& known, context& c, consumer emit) {
+  if (known.size() < seek.keys.size()) {
+    const auto& key = seek.keys[known.size()];
+    return for_each_sought(*key.sought, key.many, c, [&](const value& sought) {
+      // The index would find NaN, which equals nothing.
+      if (equals(sought, sought) != true) return true;
+      if (!seek.is_composite) return emit_range(seek, {sought, sought}, c, emit);
+      known.push_back(sought);
+      const bool wanted = emit_sought(seek, known, c, emit);
+      known.pop_back();
+      return wanted;
+    });
+  }
+  index_range range{.descending = seek.descending};
+  if (seek.is_composite) range.prefix = known;
+  if (seek.prefix) {
+    range.low = evaluate(*seek.prefix, c);
+    if (!range.low.is(value_type::string)) return true;
+    // No UTF-8 text has the byte 0xff.
+    range.high = value::string(range.low.as_string() + '\xff');
+  }
+  if (seek.low && (range.low = evaluate(*seek.low, c)).is_null()) return true;
+  if (seek.high && (range.high = evaluate(*seek.high, c)).is_null()) return true;
+  return emit_range(seek, range, c, emit);
 }
 
 std::optional<entity_id> id_in(const value& v, entity_kind kind, bool element_id) {
@@ -77,11 +103,8 @@ row_step scan_label(slot variable, const symbol& label) {
 row_step scan_relationships(slot variable, const std::vector<symbol>& types) {
   return [variable, &types](context& c, consumer emit) {
     const type_tokens wanted(types, c);
-    const auto tokens = wanted.tokens();
-    return c.data.scan_relationships([&](entity_id id, const relationship_record& record) {
-      budget::spend(tokens.size() / 16);
-      if (!tokens.empty() && std::ranges::find(tokens, record.type) == tokens.end()) return true;
-      c.row[variable] = value::relationship(id, record.type);
+    return c.data.scan_relationships(wanted.tokens(), [&](entity_id id, token type) {
+      c.row[variable] = value::relationship(id, type);
       return emit();
     });
   };
@@ -106,35 +129,40 @@ row_step seek_ids(scan_target target, const expression& ids, bool many, bool ele
   };
 }
 
-row_step seek_index(scan_target target, std::string index, std::vector<const expression*> keys, bool many) {
-  return [target, index = std::move(index), keys = std::move(keys), many](context& c, consumer emit) {
-    const auto seek = [&](const value& key) {
-      // The index would find NaN, which equals nothing.
-      return equals(key, key) != true || emit_range(target, index, key, key, c, emit);
+row_step seek_index(index_seek seek) {
+  return [seek = std::move(seek)](context& c, consumer emit) {
+    value_list known;
+    return emit_sought(seek, known, c, emit);
+  };
+}
+
+row_step scan_label_in_order(index_seek seek, const symbol& label, const symbol& key) {
+  return [seek = std::move(seek), &label, &key](context& c, consumer emit) {
+    const auto emit_nulls = [&] {
+      return c.data.statistics(seek.index).entries == c.data.count(entity_kind::node, c.token_of(label)) ||
+             c.data.scan_label(c.token_of(label), [&](entity_id id) {
+               return find(c.data.node(id)->properties, c.token_of(key)) || binding(seek.target, c, emit)(id);
+             });
     };
-    if (keys.size() == 1) return for_each_sought(*keys[0], many, c, seek);
-    value_list parts;
-    parts.reserve(keys.size());
-    for (const auto* key : keys) parts.push_back(evaluate(*key, c));
-    return seek(value::list(std::move(parts)));
+    const index_range all{.descending = seek.descending};
+    return seek.descending ? emit_nulls() && emit_range(seek, all, c, emit)
+                           : emit_range(seek, all, c, emit) && emit_nulls();
   };
 }
 
-row_step seek_range(scan_target target, std::string index, const expression* low, const expression* high) {
-  return [target, index = std::move(index), low, high](context& c, consumer emit) {
-    const auto from = low ? evaluate(*low, c) : value();
-    const auto to = high ? evaluate(*high, c) : value();
-    if ((low && from.is_null()) || (high && to.is_null())) return true;
-    return emit_range(target, index, from, to, c, emit);
+row_step unite(slot variable, std::vector<row_step> steps) {
+  return [variable, steps = std::move(steps)](context& c, consumer emit) {
+    id_table seen;
+    return std::ranges::all_of(steps, [&](const row_step& step) {
+      return step(c, [&] { return !seen.insert(c.row[variable].id()).is_new || emit(); });
+    });
   };
 }
 
-row_step seek_prefix(scan_target target, std::string index, const expression& prefix) {
-  return [target, index = std::move(index), &prefix](context& c, consumer emit) {
-    const auto from = evaluate(prefix, c);
-    if (!from.is(value_type::string)) return true;
-    // No UTF-8 text has the byte 0xff.
-    return emit_range(target, index, from, value::string(from.as_string() + '\xff'), c, emit);
+row_step count_relationships(slot node, direction way, const std::vector<symbol>& types, slot result) {
+  return [=, &types](context& c, consumer emit) {
+    c.row[result] = value::integer(c.data.degree(c.row[node].id(), way, type_tokens(types, c).tokens()));
+    return emit();
   };
 }
 
@@ -144,7 +172,7 @@ row_step require_node(slot variable, offset at) {
     if (v.is_null()) return true;
     if (!v.is(value_type::node))
       fail_at(at, errors::wrong_type, "A pattern needs a NODE here, but got {}", name_of(v.type()));
-    return !c.data.node(v.id()) || emit();
+    return !c.data.has_node(v.id()) || emit();
   };
 }
 

@@ -3,12 +3,12 @@
 #include <algorithm>
 #include <array>
 #include <optional>
-#include <unordered_set>
 #include <utility>
 
 #include "graph_query/executor/evaluator.hpp"
 #include "graph_query/executor/hash_tables.hpp"
 #include "graph_query/executor/read_ahead.hpp"
+#include "graph_query/executor/trail_stack.hpp"
 #include "graph_query/store/entities.hpp"
 
 namespace waggle::graph_query {
@@ -16,20 +16,6 @@ namespace {
 
 std::span<const value> relationships_in(const value& v) {
   return v.is(value_type::list) ? std::span<const value>(v.as_list()) : std::span<const value>(&v, 1);
-}
-
-bool is_matched(entity_id relationship, const std::vector<slot>& variables, const context& c) {
-  for (const auto s : variables) {
-    const auto taken = relationships_in(c.row[s]);
-    budget::spend(taken.size());
-    if (std::ranges::any_of(taken, [&](const value& r) { return r.id() == relationship; })) return true;
-  }
-  return false;
-}
-
-direction opposite(direction way) {
-  if (way == direction::both) return way;
-  return way == direction::outgoing ? direction::incoming : direction::outgoing;
 }
 
 entity_parts parts_for(direction way) {
@@ -43,29 +29,6 @@ bool arrive(slot variable, bool is_bound, entity_id node, context& c) {
   c.row[variable] = value::node(node);
   return true;
 }
-
-/// The relationships of the current trail. Searching the first few is cheaper than hashing them.
-class trail_stack {
- public:
-  std::span<const edge> edges() const { return edges_; }
-  bool contains(entity_id relationship) const {
-    const auto head = edges().first(std::min(edges_.size(), searched));
-    return std::ranges::find(head, relationship, &edge::relationship) != head.end() || tail_.contains(relationship);
-  }
-  void push(const edge& e) {
-    if (edges_.size() >= searched) tail_.insert(e.relationship);
-    edges_.push_back(e);
-  }
-  void cut_to(std::size_t length) {
-    for (; edges_.size() > length; edges_.pop_back())
-      if (edges_.size() > searched) tail_.erase(edges_.back().relationship);
-  }
-
- private:
-  static constexpr std::size_t searched = 16;
-  std::vector<edge> edges_;
-  std::unordered_set<entity_id> tail_;
-};
 
 /// The node at the end of the relationships, if they form a path from `node` in that direction.
 std::optional<entity_id> walk(entity_id node, std::span<const value> relationships, direction way, const graph& g) {
@@ -96,6 +59,15 @@ bool fit_pattern(std::span<const value> relationships, const traversal& t, conte
 
 }  // namespace
 
+bool is_matched(entity_id relationship, const std::vector<slot>& variables, const context& c) {
+  for (const auto s : variables) {
+    const auto taken = relationships_in(c.row[s]);
+    budget::spend(taken.size());
+    if (std::ranges::any_of(taken, [&](const value& r) { return r.id() == relationship; })) return true;
+  }
+  return false;
+}
+
 allowed_edges::allowed_edges(const traversal& t, context& c) : t_(t), c_(c), types_(t.pattern->types, c) {
   c.parts_read[t.from] |= parts_for(way_of(false));
 }
@@ -122,16 +94,21 @@ bool allowed_edges::passes(const value& element, bool is_node) const {
 
 bool allowed_edges::allows_node(entity_id node) const { return passes(value::node(node), true); }
 
+bool allowed_edges::allows(const edge& e) const {
+  return !is_matched(e.relationship, t_.distinct_from, c_) &&
+         (t_.filters.empty() ||
+          (passes(value::relationship(e.relationship, e.type), false) && allows_node(e.neighbour)));
+}
+
 bool allowed_edges::visit(entity_id node, bool backward, function_ref<bool(const edge&)> visitor) const {
   const auto way = way_of(backward);
   if (t_.distinct_from.empty() && t_.filters.empty()) return c_.data.expand(node, way, types_.tokens(), visitor);
-  return c_.data.expand(node, way, types_.tokens(), [&](const edge& e) {
-    if (is_matched(e.relationship, t_.distinct_from, c_)) return true;
-    if (!t_.filters.empty() &&
-        !(passes(value::relationship(e.relationship, e.type), false) && allows_node(e.neighbour)))
-      return true;
-    return visitor(e);
-  });
+  return c_.data.expand(node, way, types_.tokens(), [&](const edge& e) { return !allows(e) || visitor(e); });
+}
+
+bool allowed_edges::visit_between(entity_id from, entity_id to, function_ref<bool(const edge&)> visitor) const {
+  return c_.data.expand_between(from, to, way_of(false), types_.tokens(),
+                                [&](const edge& e) { return !allows(e) || visitor(e); });
 }
 
 bool for_each_trail(const traversal& t, std::size_t min_length, std::size_t max_length, context& c,
@@ -187,6 +164,15 @@ value path_value(const path_pattern& path, const context& c) {
   return value::path(std::move(elements));
 }
 
+row_step expand_into(traversal t) {
+  return [t = std::move(t)](context& c, consumer emit) {
+    return allowed_edges(t, c).visit_between(c.row[t.from].id(), c.row[t.to].id(), [&](const edge& e) {
+      c.row[t.pattern->id.variable] = value::relationship(e.relationship, e.type);
+      return emit();
+    });
+  };
+}
+
 row_step expand_once(traversal t) {
   return [t = std::move(t)](context& c, consumer emit) {
     read_ahead nodes(entity_kind::node, t.to, c);
@@ -202,11 +188,9 @@ row_step expand_once(traversal t) {
       return true;
     };
     const auto take_edge = [&](const edge& e) {
-      if (t.to_is_bound && c.row[t.to].id() != e.neighbour) return true;
       types.at(waiting++) = e.type;
       relationships.add(e.relationship);
-      // Between two given nodes the first relationship often decides, and the next may be far.
-      return !(nodes.add(e.neighbour) || t.to_is_bound) || emit_waiting();
+      return !nodes.add(e.neighbour) || emit_waiting();
     };
     return allowed_edges(t, c).visit(c.row[t.from].id(), false, take_edge) && emit_waiting();
   };

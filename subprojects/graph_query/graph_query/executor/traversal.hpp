@@ -32,6 +32,9 @@ struct traversal {
   std::vector<step_filter> filters;
 };
 
+/// Whether it is in one of the variables, each a relationship or a list of them.
+bool is_matched(entity_id relationship, const std::vector<slot>& variables, const context& c);
+
 /// The relationships that a traversal may take in the current row.
 class allowed_edges {
  public:
@@ -39,12 +42,14 @@ class allowed_edges {
 
   /// `backward` goes from `to` towards `from`.
   bool visit(entity_id node, bool backward, function_ref<bool(const edge&)> visitor) const;
+  bool visit_between(entity_id from, entity_id to, function_ref<bool(const edge&)> visitor) const;
   /// Call it before visiting `queue[next]`, to prefetch the relationships of those that follow now and then.
   void look_ahead(std::span<const entity_id> queue, std::size_t next, bool backward) const;
   bool allows_node(entity_id node) const;
 
  private:
   direction way_of(bool backward) const;
+  bool allows(const edge& e) const;
   bool passes(const value& element, bool is_node) const;
 
   const traversal& t_;
@@ -60,7 +65,9 @@ void bind_trail(const traversal& t, std::span<const edge> trail, context& c);
 /// The path of a pattern whose elements are all bound.
 value path_value(const path_pattern& path, const context& c);
 
+/// One relationship, to a node that is not bound, and to one that is.
 row_step expand_once(traversal t);
+row_step expand_into(traversal t);
 row_step expand_trails(traversal t);
 /// As `expand_trails`, but with one row per end node and without the list. The minimum length is 0 or 1.
 row_step expand_reachable(traversal t);

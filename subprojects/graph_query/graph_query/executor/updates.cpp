@@ -130,46 +130,73 @@ class write_pass {
 
   void run_batches(const subquery_clause& call, const std::vector<slot>& introduced) {
     // LangChain looks for these words, and then repeats the statement outside a transaction.
-    if (!c_.commit_batch)
+    if (!c_.batches.commit)
       fail(errors::cannot_commit,
            "IN TRANSACTIONS commits its batches, but tried to execute in an explicit transaction");
     const auto batch_rows = evaluate_row_count(*call.batch_rows, c_);
     if (batch_rows == 0) fail_at(call.batch_rows->at, errors::out_of_range, "A batch needs at least one row");
     for (std::size_t first = 0, end = 0; first < input_.size(); first = end) {
       end = first + std::min<std::size_t>(batch_rows, input_.size() - first);
-      if (const auto changes = try_batch(first, end, call.on_error)) {
-        c_.commit_batch(*changes);
-        continue;
-      }
-      if (call.on_error == after_failure::skip_the_rest) end = input_.size();
-      for (auto row = first; row < end; ++row) {
-        input_.load(row, c_);
-        for (const auto s : introduced) c_.row[s] = {};
-        output_.append(c_);
-      }
+      const auto error = run_batch(call, first, end);
+      if (!error) continue;
+      pass_on_failed(call, introduced, first, end, status_of(true, value::string(*error)));
+      if (call.on_error != after_failure::skip_the_rest) continue;
+      return pass_on_failed(call, introduced, end, input_.size(), status_of(false, {}));
     }
   }
 
  private:
-  /// Empty if it failed and was rolled back. A limit always ends the statement.
-  std::optional<graph_changes> try_batch(std::size_t first, std::size_t end, after_failure on_error) {
-    const auto roll_back = on_error == after_failure::fail ? nullptr : c_.writer.savepoint();
-    const auto rows_before = output_.size();
-    try {
-      run_rows(first, end);
-      return c_.writer.finish();
-    } catch (const query_error& error) {
-      if (!roll_back || error.code.type == errors::out_of_memory.type) throw;
+  /// For REPORT STATUS.
+  value status_of(bool started, const value& error) const {
+    return value::map({{"committed", value::boolean(started && error.is_null())},
+                       {"errorMessage", error},
+                       {"started", value::boolean(started)},
+                       {"transactionId", started ? value::string("batch-" + std::to_string(batches_)) : value()}});
+  }
+
+  void pass_on_failed(const subquery_clause& call, const std::vector<slot>& introduced, std::size_t first,
+                      std::size_t end, const value& status) {
+    for (auto row = first; row < end; ++row) {
+      input_.load(row, c_);
+      for (const auto s : introduced) c_.row[s] = s == call.status.variable ? status : value();
+      output_.append(c_);
     }
-    roll_back();
-    output_.truncate(rows_before);
-    return std::nullopt;
+  }
+
+  /// Returns the error if it failed and was rolled back. A limit always ends the statement.
+  std::optional<std::string> run_batch(const subquery_clause& call, std::size_t first, std::size_t end) {
+    ++batches_;
+    if (call.status.variable != no_slot) c_.row[call.status.variable] = status_of(true, {});
+    for (;;) {
+      if (c_.batches.begin) c_.batches.begin();
+      // In a newer state, names that were added in vain have no token or another one.
+      std::ranges::fill(c_.tokens, no_token);
+      const auto roll_back = c_.writer.savepoint();
+      const auto rows_before = output_.size();
+      std::optional<std::string> failure;
+      graph_changes changes;
+      try {
+        run_rows(first, end);
+        changes = c_.writer.finish();
+      } catch (const query_error& error) {
+        if (call.on_error == after_failure::fail || error.code.type == errors::out_of_memory.type) throw;
+        failure = error.message;
+      }
+      if (!failure && c_.batches.commit(changes)) {
+        std::ranges::fill(c_.tokens, no_token);
+        return std::nullopt;
+      }
+      roll_back();
+      output_.truncate(rows_before);
+      if (failure) return failure;
+    }
   }
 
   const row_step& step_;
   const row_buffer& input_;
   row_buffer& output_;
   context& c_;
+  std::size_t batches_ = 0;
 };
 
 }  // namespace
@@ -273,11 +300,11 @@ row_step change_schema(const schema_clause& clause) {
       c.writer.drop_index(name.as_string(), clause.constraint, clause.conditional);
       return emit();
     }
-    index_definition index{name.as_string(), clause.entities, c.writer.intern(clause.labels[0].text)};
+    index_definition index{name.as_string(), clause.entities};
     index.unique = clause.constraint;
     index.kind = clause.kind;
-    for (const auto& label : std::span(clause.labels).subspan(1))
-      index.more_labels.push_back(c.writer.intern(label.text));
+    for (const auto& label : clause.labels)
+      (index.label == no_token ? index.label : index.more_labels.emplace_back()) = c.writer.intern(label.text);
     for (const auto& key : clause.properties) index.properties.push_back(c.writer.intern(key.text));
     apply_options(index, clause.options ? evaluate_as(types::map, "OPTIONS", *clause.options, c) : value());
     c.writer.create_index(std::move(index), clause.conditional);

@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "graph_query/store/graph.hpp"
+#include "graph_query/values/regex.hpp"
 #include "graph_query/values/value.hpp"
 
 namespace waggle::graph_query {
@@ -20,6 +21,7 @@ struct environment {
   std::int64_t statement_time = 0;
   /// Seeded on first use.
   std::optional<std::mt19937_64> generator;
+  regex_cache regexes;
 
   std::uint64_t random();
 };
@@ -31,6 +33,8 @@ struct invocation {
 
   const value& operator[](std::size_t i) const { return arguments[i]; }
   std::size_t size() const { return arguments.size(); }
+  /// Whether an optional argument is there, and not null.
+  bool has(std::size_t i) const { return i < size() && !arguments[i].is_null(); }
 };
 
 enum class behaviour : std::uint8_t {
@@ -42,7 +46,7 @@ enum class behaviour : std::uint8_t {
 };
 
 struct function {
-  static constexpr std::size_t parameters_max = 3;
+  static constexpr std::size_t parameters_max = 5;
 
   std::string_view name;
   /// 0 ends the list.
@@ -59,6 +63,13 @@ struct function {
 /// In any letter case; null if there is none.
 const function* find_function(std::string_view name);
 
+/// All tables, which follow.
+std::array<std::span<const function>, 11> function_tables();
+std::span<const function> apoc_collection_functions();
+std::span<const function> apoc_date_functions();
+std::span<const function> apoc_map_functions();
+std::span<const function> apoc_text_functions();
+std::span<const function> spatial_functions();
 std::span<const function> conversion_functions();
 std::span<const function> graph_functions();
 std::span<const function> list_functions();

@@ -13,6 +13,7 @@ namespace {
 
 std::int64_t size_of(const value& v) {
   if (v.is(value_type::string)) return static_cast<std::int64_t>(code_point_count(v.as_string()));
+  if (v.is(value_type::bytes)) return std::ssize(v.as_string());
   return v.is(value_type::map) ? std::ssize(v.as_map()) : std::ssize(v.as_list());
 }
 
@@ -60,8 +61,9 @@ std::span<const function> list_functions() {
   using namespace types;
   using call = const invocation&;
   static constexpr auto table = std::to_array<function>({
-      {"size", {list | string}, integer, [](call in) { return value::integer(size_of(in[0])); }},
+      {"size", {list | string | bytes}, integer, [](call in) { return value::integer(size_of(in[0])); }},
       {"char_length", {string}, integer, [](call in) { return value::integer(size_of(in[0])); }},
+      {"character_length", {string}, integer, [](call in) { return value::integer(size_of(in[0])); }},
       {"isEmpty", {list | map | string}, boolean, [](call in) { return value::boolean(size_of(in[0]) == 0); }},
       {"head", {list}, any, [](call in) { return in[0].as_list().empty() ? value() : in[0].as_list().front(); }},
       {"last", {list}, any, [](call in) { return in[0].as_list().empty() ? value() : in[0].as_list().back(); }},

@@ -23,16 +23,33 @@ value sign_of(const invocation& in) {
   return value::integer(in[0].as_number() > 0 ? 1 : in[0].as_number() < 0 ? -1 : 0);
 }
 
-/// A tie goes up without a precision, and away from zero with one, as in Neo4j.
+/// Whether a magnitude goes up from `below`. `tie` compares it with the middle between that and the next.
+bool rounds_away(std::string_view mode, bool is_negative, double below, std::partial_ordering tie) {
+  if (mode == "UP" || mode == "DOWN") return mode == "UP";
+  if (mode == "CEILING" || mode == "FLOOR") return is_negative == (mode == "FLOOR");
+  if (mode == "HALF_UP" || mode == "HALF_DOWN") return std::is_gt(tie) || (std::is_eq(tie) && mode == "HALF_UP");
+  if (mode != "HALF_EVEN")
+    fail(errors::invalid_argument,
+         "Unknown rounding mode '{}'; use UP, DOWN, CEILING, FLOOR, HALF_UP, HALF_DOWN or HALF_EVEN", mode);
+  return std::is_gt(tie) || (std::is_eq(tie) && std::fmod(below, 2) != 0);
+}
+
+/// Without a mode, a tie goes up to a whole number, and away from zero at any other precision, as in Neo4j.
 value rounded(const invocation& in) {
   const auto x = in[0].as_number();
   if (!std::isfinite(x)) return in[0];
-  if (in.size() == 1) return value::floating(x - std::floor(x) >= 0.5 ? std::floor(x) + 1 : std::floor(x));
-  const auto scale = std::pow(10.0, static_cast<double>(in_range("precision", in[1].as_integer(), -300, 300)));
+  const auto precision = in.has(1) ? in_range("precision", in[1].as_integer(), -300, 300) : 0;
+  if (precision == 0 && !in.has(2))
+    return value::floating(x - std::floor(x) >= 0.5 ? std::floor(x) + 1 : std::floor(x));
+  const auto scale = std::pow(10.0, static_cast<double>(precision));
   if (!(std::abs(x * scale) < 0x1p52)) return value::floating(x);
-  // The tie is the double nearest to the decimal one, so that 1.005 rounds as it is written.
-  const auto below = std::floor(std::abs(x) * scale);
-  return value::floating(std::copysign((std::abs(x) >= (below + 0.5) / scale ? below + 1 : below) / scale, x));
+  // A number counts as the decimal to which it is nearest, so that 1.005 rounds as it is written.
+  const auto nearest = std::round(std::abs(x) * scale);
+  const auto below = nearest / scale > std::abs(x) ? nearest - 1 : nearest;
+  const std::string_view mode = in.has(2) ? std::string_view(in[2].as_string()) : "HALF_UP";
+  const bool away =
+      rounds_away(mode, x < 0, below, std::abs(x) <=> (below + 0.5) / scale) && below / scale != std::abs(x);
+  return value::floating(std::copysign((away ? below + 1 : below) / scale, x));
 }
 
 value random_fraction(const invocation& in) {
@@ -78,7 +95,7 @@ value euclidean_similarity(const invocation& in) {
 constexpr auto math_table = std::to_array<function>({
     {"abs", {types::number}, types::number, absolute},
     {"sign", {types::number}, types::integer, sign_of},
-    {"round", {types::number, types::integer}, types::floating, rounded, 1},
+    {"round", {types::number, types::integer, types::string}, types::floating, rounded, 2},
     {"rand", {}, types::floating, random_fraction, 0, behaviour::varies},
     {"e", {}, types::floating, [](const invocation&) { return value::floating(std::numbers::e); }},
     {"pi", {}, types::floating, [](const invocation&) { return value::floating(std::numbers::pi); }},
@@ -106,8 +123,8 @@ constexpr auto math_table = std::to_array<function>({
     of_one_number<[](double x) { return std::acos(x); }>("acos"),
     of_one_number<[](double x) { return std::atan(x); }>("atan"),
     of_one_number<[](double x) { return (1 - std::cos(x)) / 2; }>("haversin"),
-    of_one_number<[](double x) { return x * 180 / std::numbers::pi; }>("degrees"),
-    of_one_number<[](double x) { return x / 180 * std::numbers::pi; }>("radians"),
+    of_one_number<[](double x) { return x * (180 / std::numbers::pi); }>("degrees"),
+    of_one_number<[](double x) { return x * (std::numbers::pi / 180); }>("radians"),
 });
 
 }  // namespace

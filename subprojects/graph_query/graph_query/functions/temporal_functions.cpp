@@ -24,7 +24,9 @@ template <value_type Type>
 value truncation(const invocation& in) {
   const value_map none;
   const auto& components = in.size() > 2 ? in[2].as_map() : none;
-  return value::of(truncated(Type, in[0].as_string(), in[1].as_temporal(), components, in.env.statement_time));
+  const auto now = in.env.statement_time;
+  return value::of(
+      truncated(Type, in[0].as_string(), in.has(1) ? in[1].as_temporal() : at_instant(now, {}), components, now));
 }
 
 std::int64_t transaction_clock(const environment& env) { return env.transaction_time; }
@@ -49,7 +51,7 @@ constexpr function constructor_of(std::string_view name) {
 
 template <value_type Type>
 constexpr function truncation_of(std::string_view name) {
-  return {name, {types::string, types::temporal, types::map}, only(Type), truncation<Type>, 1};
+  return {name, {types::string, types::temporal, types::map}, only(Type), truncation<Type>, 2};
 }
 
 template <between_in Unit>

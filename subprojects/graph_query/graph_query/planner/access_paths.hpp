@@ -31,18 +31,29 @@ struct access_path {
   double cost() const { return rows + extra_work; }
 };
 
+/// The first key of an ORDER BY that is a property of a pattern's variable.
+struct wanted_order {
+  slot variable;
+  const symbol* key;
+  bool descending;
+  /// How many rows are likely to be read.
+  double rows;
+};
+
 struct sought_element {
   scan_target target;
   const identifier* id;
   /// For a relationship.
   const std::vector<symbol>* types;
   bool may_be_scanned = false;
+  /// If it is set, only the paths that have this order count.
+  const wanted_order* order = nullptr;
 };
 
 /// The label in `n:Label`, if the test is just that on this variable.
 const symbol* tested_label(const expression& test, slot variable);
 
-/// The cheapest one. `predicates` are those that read the element. A node always has one; a relationship may not.
+/// The cheapest one. `predicates` are those that read the element. Without an order, a node always has one.
 std::optional<access_path> cheapest_access_path(const graph& g, const sought_element& element,
                                                 const std::vector<const predicate*>& predicates,
                                                 function_ref<bool(const expression&)> can_evaluate);

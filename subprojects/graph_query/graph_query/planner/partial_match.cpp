@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "graph_query/executor/path_automaton.hpp"
 #include "graph_query/executor/rows.hpp"
 #include "graph_query/planner/estimates.hpp"
 #include "graph_query/values/printing.hpp"
@@ -38,7 +39,8 @@ struct expansion {
 
 expansion expansion_for(const traversal& t, bool counts_rows) {
   const auto& r = *t.pattern;
-  if (!r.variable_length) return {"Expand", "ExpandInto", expand_once(t)};
+  if (!r.variable_length) return {"Expand", "ExpandInto", t.to_is_bound ? expand_into(t) : expand_once(t)};
+  if (r.group) return {"Repeat", "RepeatInto", expand_group(t)};
   // There are exponentially more trails than nodes.
   if (!counts_rows && !t.keeps_list && r.min_length <= 1) return {"Reachable", "ReachableInto", expand_reachable(t)};
   return {"VarLengthExpand", "VarLengthExpandInto", expand_trails(t)};
@@ -47,6 +49,7 @@ expansion expansion_for(const traversal& t, bool counts_rows) {
 /// The filter that a predicate such as `all(x IN nodes(p) WHERE ...)` puts on each step of this link.
 std::optional<step_filter> as_step_filter(const expression& test, const pattern_graph::link& link) {
   if (test.kind != expression_kind::all && test.kind != expression_kind::none) return std::nullopt;
+  if (link.pattern->group) return std::nullopt;
   const auto& list = test.operand(0);
   if (list.kind == expression_kind::variable && list.variable == link.pattern->id.variable &&
       link.pattern->variable_length)
@@ -63,8 +66,14 @@ pattern_graph::pattern_graph(const match_clause& match, const std::vector<slot>&
     : clause(match), own(introduced.begin(), introduced.end()), counts_rows(rows == duplicates::matter) {
   std::set<slot> seen;
   for (const auto& path : match.paths) {
-    for (const auto& node : path.nodes)
-      if (seen.insert(node.id.variable).second) nodes.push_back(&node.id);
+    for (const auto& node : path.nodes) {
+      const bool is_interior = path.is_selective() && &node != &path.nodes.front() && &node != &path.nodes.back();
+      if (!is_interior && seen.insert(node.id.variable).second) nodes.push_back(&node.id);
+    }
+    if (path.is_selective()) {
+      links.push_back({&path, path.relationships.data(), &path.nodes.front().id, &path.nodes.back().id});
+      continue;
+    }
     auto& group = path.selector == path_selector::every ? links : shortest;
     for (std::size_t i = 0; i < path.relationships.size(); ++i)
       group.push_back({&path, &path.relationships[i], &path.nodes[i].id, &path.nodes[i + 1].id});
@@ -102,6 +111,9 @@ bool partial_match::is_worth_a_scan(const pattern_graph::link& link) const {
   const auto is_common = [&](const identifier& node) {
     return 2 * nodes_like(node) > estimated_nodes(plan_.statistics());
   };
+  constexpr double rare_share = 4;
+  const auto nodes = std::min(nodes_like(*link.left), nodes_like(*link.right));
+  if (rare_share * estimated_relationships(plan_.statistics(), link.pattern->types) < nodes) return true;
   return !link.pattern->id.name.empty() && is_common(*link.left) && is_common(*link.right);
 }
 
@@ -110,7 +122,7 @@ std::vector<sought_element> partial_match::unbound() const {
   for (const auto* node : pattern_->nodes)
     if (!is_bound(node->variable)) elements.push_back({{entity_kind::node, node->variable}, node, nullptr});
   for (const auto& link : pattern_->links)
-    if (const auto& r = *link.pattern; !r.variable_length && !is_bound(r.id.variable))
+    if (const auto& r = *link.pattern; !r.variable_length && !link.path->is_selective() && !is_bound(r.id.variable))
       elements.push_back({{entity_kind::relationship, r.id.variable}, &r.id, &r.types, is_worth_a_scan(link)});
   return elements;
 }
@@ -147,7 +159,9 @@ void partial_match::bind_complete_paths() {
     return std::ranges::find(matched_, &r) != matched_.end();
   };
   for (const auto& path : pattern_->clause.paths) {
-    if (path.id.variable == no_slot || is_bound(path.id.variable) || !is_bound(path.nodes[0].id.variable)) continue;
+    if (path.id.variable == no_slot || path.is_selective() || is_bound(path.id.variable) ||
+        !is_bound(path.nodes[0].id.variable))
+      continue;
     if (!std::ranges::all_of(path.relationships, is_matched)) continue;
     plan_.add({"BuildPath", [&] { return display_name(path.id); }}, bind_path(path));
     bound_.insert(path.id.variable);
@@ -230,7 +244,49 @@ void partial_match::expand(const pattern_graph::link& link, bool reversed) {
   }
   for (const auto s : {t.from, t.to, r.id.variable})
     if (pattern_->own.contains(s)) bound_.insert(s);
+  if (r.group)
+    for (const auto& list : r.group->lists) bound_.insert(list.variable);
   matched_.push_back(&r);
+}
+
+bool partial_match::can_expand(const pattern_graph::link& link) const {
+  if (std::ranges::find(matched_, link.pattern) != matched_.end()) return false;
+  if (link.path->is_selective()) return !isolated_;
+  return !link.pattern->group || are_bound(link.pattern->group->outer_reads);
+}
+
+void partial_match::select_paths(const pattern_graph::link& link, bool reversed) {
+  const auto& path = *link.path;
+  const auto& far_node = reversed ? *link.left : *link.right;
+  matched_.push_back(link.pattern);
+  // A search for one node ends when it has found that. Otherwise it goes through all that can be reached.
+  constexpr double few = 2;
+  const sought_element far_end{{entity_kind::node, far_node.variable}, &far_node, nullptr};
+  if (const auto seek = is_bound(far_node.variable) ? std::nullopt : access_path_to(far_end); seek && seek->rows <= few)
+    start_at(far_end, *seek);
+  const traversal ends{link.pattern,
+                       (reversed ? link.right : link.left)->variable,
+                       far_node.variable,
+                       reversed,
+                       true,
+                       is_bound(far_node.variable)};
+  auto rows = static_cast<double>(path.wanted) * (ends.to_is_bound ? 1 : nodes_like(far_node));
+  if (!ends.to_is_bound) bound_.insert(ends.to);
+  std::vector<const expression*> end_tests;
+  for (const auto* p : pattern_->predicates_on(ends.to)) {
+    if (progress_of(*p) == progress::tested || p->is_volatile || !are_bound(p->reads)) continue;
+    progress_of(*p) = progress::tested;
+    end_tests.push_back(p->test);
+    if (!tested_label(*p->test, ends.to)) rows *= estimated_selectivity(plan_.statistics(), *p->test);
+  }
+  const auto details = [&] {
+    return fmt::format("SHORTEST {}{} from {} to {}", path.wanted,
+                       path.selector == path_selector::shortest_groups ? " GROUPS" : "",
+                       display_name(reversed ? *link.right : *link.left), display_name(far_node));
+  };
+  plan_.add({"SelectPaths", details, rows, estimated_nodes(plan_.statistics())},
+            graph_query::select_paths({path, ends, std::move(end_tests)}));
+  bound_.insert(path.interior.begin(), path.interior.end());
 }
 
 /// Greedy: next comes the link that yields the fewest rows.
@@ -243,7 +299,7 @@ void partial_match::expand_connected() {
     double fewest = 0;
     for (const auto& link : pattern_->links) {
       budget::spend(1 + matched_.size() / 16);
-      if (std::ranges::find(matched_, link.pattern) != matched_.end()) continue;
+      if (!can_expand(link)) continue;
       const bool is_given = is_bound(link.pattern->id.variable);
       for (const bool reversed : {false, true}) {
         const auto& near_node = reversed ? *link.right : *link.left;
@@ -259,7 +315,7 @@ void partial_match::expand_connected() {
       }
     }
     if (!best) return;
-    expand(*best, best_is_reversed);
+    best->path->is_selective() ? select_paths(*best, best_is_reversed) : expand(*best, best_is_reversed);
   }
 }
 
@@ -315,6 +371,10 @@ void partial_match::search_shortest(const pattern_graph::link& link) {
 }
 
 void partial_match::finish() {
+  for (const auto& link : pattern_->links)
+    if (std::ranges::find(matched_, link.pattern) == matched_.end())
+      fail_at(link.pattern->id.at, errors::invalid_relationship_pattern,
+              "A condition in a quantified pattern cannot read what depends on that pattern, such as its path");
   for (const auto& link : pattern_->shortest) search_shortest(link);
   test_predicates(true);
 }

@@ -31,7 +31,7 @@ struct pattern_graph {
   bool counts_rows;
   /// Each once.
   std::vector<const identifier*> nodes;
-  /// Shortest paths are searched last, between nodes that are bound.
+  /// A selective path is one link between its ends. `shortestPath` is searched last, between nodes that are bound.
   std::vector<link> links, shortest;
   std::vector<predicate> predicates;
   std::map<slot, std::vector<const predicate*>> predicates_by_slot;
@@ -46,6 +46,7 @@ class partial_match {
 
   const plan_builder& plan() const { return plan_; }
 
+  bool has_expanded() const { return !matched_.empty(); }
   /// The nodes and single relationships that are not bound yet.
   std::vector<sought_element> unbound() const;
   std::optional<access_path> access_path_to(const sought_element& element) const;
@@ -76,6 +77,8 @@ class partial_match {
   void test_predicates(bool volatile_too = false);
   void bind_complete_paths();
   void expand(const pattern_graph::link& link, bool reversed);
+  bool can_expand(const pattern_graph::link& link) const;
+  void select_paths(const pattern_graph::link& link, bool reversed);
   void expand_connected();
   void search_shortest(const pattern_graph::link& link);
 

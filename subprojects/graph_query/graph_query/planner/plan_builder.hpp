@@ -16,7 +16,7 @@ enum class duplicates : std::uint8_t { matter, are_ignored };
 
 struct operator_info {
   std::string_view name;
-  /// Only called for EXPLAIN.
+  /// Only called for EXPLAIN and PROFILE.
   function_ref<std::string()> details;
   /// The rows that it yields for each input row.
   double fan_out = 1;

@@ -1,9 +1,11 @@
 #include <algorithm>
 #include <cmath>
+#include <optional>
 #include <utility>
 
 #include "graph_query/executor/rows.hpp"
 #include "graph_query/executor/updates.hpp"
+#include "graph_query/planner/access_paths.hpp"
 #include "graph_query/planner/estimates.hpp"
 #include "graph_query/planner/planner.hpp"
 #include "graph_query/procedures/catalog.hpp"
@@ -31,7 +33,10 @@ class clause_planner {
       : clause_(c), is_last_(is_last), rows_(rows), plan_(plan) {}
 
   void operator()(const match_clause& match) {
-    if (!match.optional) return plan_match(match, clause_.introduced, plan_, rows_);
+    if (!match.optional) {
+      plan_match(match, clause_.introduced, plan_, rows_);
+      return;
+    }
     auto branch = plan_.branch();
     plan_match(match, clause_.introduced, branch, rows_);
     plan_.add({"Optional", no_details, std::max(branch.rows(), 1.0), branch.cost(), {branch.plan()}},
@@ -44,8 +49,10 @@ class clause_planner {
   }
 
   void operator()(const projection_clause& p) { add_projection(p, false); }
+  void operator()(const finish_clause& /*finish*/) {}
 
-  void add_projection(const projection_clause& p, bool is_aggregated) {
+  /// With `is_ordered`, the rows come in the order of the first sort key.
+  void add_projection(const projection_clause& p, bool is_aggregated, bool is_ordered = false) {
     std::vector<const projection_item*> keys;
     std::vector<const projection_item*> aggregating;
     std::vector<slot> columns;
@@ -60,7 +67,7 @@ class clause_planner {
     const auto& projected = aggregating.empty() ? keys : aggregating;
     plan_.add({"Project", [&] { return column_names(projected); }}, project(projected));
     if (p.distinct && aggregating.empty()) plan_.add({"Distinct", no_details, 0.9}, distinct_rows(columns));
-    if (!p.order.empty()) add_sort(p, std::move(columns));
+    if (p.order.size() > (is_ordered ? 1 : 0)) add_sort(p, std::move(columns), is_ordered);
     if (p.skip || p.limit) add_limit(p);
     add_filter(p.where);
   }
@@ -86,6 +93,14 @@ class clause_planner {
 
   void operator()(const call_clause& call) {
     const auto details = [&] { return call.name; };
+    if (call.optional) {
+      auto branch = plan_.branch();
+      branch.add({"ProcedureCall", details, call.yields.empty() ? 1 : guessed_list_size}, call_procedure(call));
+      clause_planner(clause_, false, rows_, branch).add_filter(call.where);
+      auto step = optional_branch(branch.plan(), clause_.introduced);
+      if (call.callee->writes) return add_update("Optional", std::move(step), {branch.plan()});
+      return plan_.add({"Optional", no_details, branch.rows(), 0, {branch.plan()}}, std::move(step));
+    }
     if (call.callee->writes) {
       plan_.add({"ProcedureCall", details}, barrier(clause_, call_procedure(call), is_last_ && call.yields.empty()));
     } else {
@@ -113,7 +128,8 @@ class clause_planner {
 
  private:
   void add_update(std::string_view name, row_step step, std::vector<plan_ptr> branches = {}) {
-    plan_.add({name, no_details, 1, 0, std::move(branches)}, barrier(clause_, std::move(step), is_last_));
+    plan_.add({name, no_details, 1, 0, std::move(branches)},
+              barrier(clause_, std::move(step), is_last_ && !std::holds_alternative<call_clause>(clause_.body)));
   }
 
   void add_filter(const expression_ptr& where) {
@@ -122,13 +138,15 @@ class clause_planner {
               filter_rows({where.get()}));
   }
 
-  void add_sort(const projection_clause& p, std::vector<slot> carried) {
+  void add_sort(const projection_clause& p, std::vector<slot> carried, bool is_ordered) {
     // WHERE comes after the sort, and may read variables from before the projection.
     if (p.where) {
       const auto reads = free_slots(*p.where);
       carried.insert(carried.end(), reads.begin(), reads.end());
     }
-    plan_.add({p.limit ? "Top" : "Sort", [&] { return sort_details(p); }}, sort_rows(p, std::move(carried)));
+    const auto details = [&] { return sort_details(p); };
+    if (is_ordered) return plan_.add({"PartialSort", details}, sort_ties(p, std::move(carried)));
+    plan_.add({p.limit ? "Top" : "Sort", details}, sort_rows(p, std::move(carried)));
   }
 
   void add_limit(const projection_clause& p) {
@@ -160,15 +178,52 @@ duplicates duplicates_for(const clause& reader) {
   return tells ? duplicates::matter : duplicates::are_ignored;
 }
 
+/// What a projection's column stands for, or else the expression itself.
+const expression& resolved(const expression& e, const projection_clause& p) {
+  const auto item = std::ranges::find(p.items, e.variable, [](const auto& each) { return each.column.variable; });
+  return e.kind == expression_kind::variable && item != p.items.end() ? *item->source : e;
+}
+
+std::optional<wanted_order> order_wanted_by(const clause& reader) {
+  const auto* p = std::get_if<projection_clause>(&reader.body);
+  if (!p || p->order.empty() || !p->aggregates.empty()) return std::nullopt;
+  const auto& key = resolved(*p->order[0].key, *p);
+  if (key.kind != expression_kind::property) return std::nullopt;
+  const auto& owner = resolved(key.operand(0), *p);
+  if (owner.kind != expression_kind::variable) return std::nullopt;
+  const auto count = [](const expression_ptr& e, double absent) {
+    return !e ? absent : e->constant.is(value_type::integer) ? e->constant.as_number() : guessed_list_size;
+  };
+  return wanted_order{owner.variable, &key.name, p->order[0].descending, count(p->skip, 0) + count(p->limit, HUGE_VAL)};
+}
+
+/// Plans a MATCH that has one input row together with the projection after it, whose order an index may give.
+bool plan_ordered(const clause& first, const clause& reader, plan_builder& plan) {
+  const auto* match = std::get_if<match_clause>(&first.body);
+  const auto order = match && !match->optional ? order_wanted_by(reader) : std::nullopt;
+  if (!order) return false;
+  const bool is_ordered = plan_match(*match, first.introduced, plan, duplicates_for(reader), &*order);
+  clause_planner(reader, false, duplicates::matter, plan)
+      .add_projection(std::get<projection_clause>(reader.body), false, is_ordered);
+  return true;
+}
+
 void plan_single_query(const single_query& part, plan_builder& plan, duplicates results) {
   const bool is_counted = part.clauses.size() > 1 && plan_count(part.clauses[0], part.clauses[1], plan);
   if (is_counted) {
     const auto& reader = part.clauses[1];
     clause_planner(reader, false, results, plan).add_projection(std::get<projection_clause>(reader.body), true);
   }
+  bool has_one_row = true;
   for (std::size_t i = is_counted ? 2 : 0; i < part.clauses.size(); ++i) {
     const auto& c = part.clauses[i];
     const bool is_last = i + 1 == part.clauses.size();
+    const bool may_be_ordered =
+        std::exchange(has_one_row, has_one_row && std::holds_alternative<projection_clause>(c.body));
+    if (may_be_ordered && !is_last && plan_ordered(c, part.clauses[i + 1], plan)) {
+      ++i;
+      continue;
+    }
     std::visit(clause_planner(c, is_last, is_last ? results : duplicates_for(part.clauses[i + 1]), plan), c.body);
   }
 }

@@ -8,6 +8,15 @@
 namespace waggle::graph_query {
 namespace {
 
+/// Whether it passes each row on, and cannot fail.
+bool keeps_rows(const clause& c) {
+  const auto* p = std::get_if<projection_clause>(&c.body);
+  return p && !p->distinct && !p->skip && !p->limit && !p->where && p->order.empty() &&
+         std::ranges::all_of(p->items, [](const projection_item& item) {
+           return item.source->kind == expression_kind::literal || item.source->kind == expression_kind::variable;
+         });
+}
+
 /// Whether the projection only counts the rows of a match that introduces these variables.
 bool only_counts_rows(const projection_clause& p, const std::vector<slot>& introduced) {
   const auto counts_rows = [&](const expression* e) {
@@ -20,6 +29,30 @@ bool only_counts_rows(const projection_clause& p, const std::vector<slot>& intro
 }
 
 }  // namespace
+
+bool plan_degree(expression& count, plan_builder& plan) {
+  const auto& parts = count.subquery->parts;
+  if (count.kind != expression_kind::count || parts.size() != 1) return false;
+  const auto& clauses = parts[0].clauses;
+  const auto* match = std::get_if<match_clause>(&clauses[0].body);
+  if (!match || match->optional || match->paths.size() != 1 || !match->predicates.empty()) return false;
+  if (!std::all_of(clauses.begin() + 1, clauses.end(), keeps_rows)) return false;
+  const auto& path = match->paths[0];
+  if (path.relationships.size() != 1 || path.selector != path_selector::every) return false;
+  const auto& r = path.relationships[0];
+  const auto is_new = [&](const node_pattern& element) {
+    return std::ranges::count(clauses[0].introduced, element.id.variable) != 0;
+  };
+  if (r.variable_length || !is_new(r) || is_new(path.nodes[0]) == is_new(path.nodes[1])) return false;
+  const bool from_right = is_new(path.nodes[0]);
+  const auto& node = path.nodes[from_right ? 1 : 0].id;
+  const auto details = [&] { return display_name(node); };
+  count.variable = r.id.variable;
+  plan.add({"BoundNode", details}, require_node(node.variable, node.at));
+  plan.add({"Degree", details},
+           count_relationships(node.variable, from_right ? opposite(r.way) : r.way, r.types, count.variable));
+  return true;
+}
 
 bool plan_count(const clause& first, const clause& second, plan_builder& plan) {
   const auto* match = std::get_if<match_clause>(&first.body);

@@ -51,15 +51,37 @@ partial_match cheapest_extension(const pattern_graph& pattern, const partial_mat
   return std::move(best).value();
 }
 
-}  // namespace
-
-void plan_match(const match_clause& match, const std::vector<slot>& introduced, plan_builder& plan, duplicates rows) {
-  const pattern_graph pattern(match, introduced, rows);
-  partial_match partial(pattern, plan, false);
+partial_match completed(const pattern_graph& pattern, partial_match partial) {
   for (auto starts = starting_points(pattern, partial); !starts.empty(); starts = starting_points(pattern, partial))
     partial = cheapest_extension(pattern, partial, starts);
   partial.finish();
-  plan = partial.plan();
+  return partial;
+}
+
+}  // namespace
+
+bool plan_match(const match_clause& match, const std::vector<slot>& introduced, plan_builder& plan, duplicates rows,
+                const wanted_order* order) {
+  const pattern_graph pattern(match, introduced, rows);
+  const partial_match given(pattern, plan, false);
+  const auto cheapest = completed(pattern, given).plan();
+  for (auto element : order ? given.unbound() : std::vector<sought_element>()) {
+    element.order = order;
+    // What the given nodes lead to may be several rows, and each would begin the order again.
+    const auto path = element.target.variable == order->variable && !given.has_expanded()
+                          ? given.access_path_to(element)
+                          : std::nullopt;
+    if (!path) continue;
+    auto in_order = given;
+    in_order.start_at(element, *path);
+    const auto ordered = completed(pattern, in_order).plan();
+    const auto share_read = std::min(order->rows / ordered.rows(), 1.0);
+    if ((ordered.cost() - plan.cost()) * share_read > cheapest.cost() - plan.cost() + cheapest.rows()) break;
+    plan = ordered;
+    return true;
+  }
+  plan = cheapest;
+  return false;
 }
 
 }  // namespace waggle::graph_query

@@ -21,7 +21,9 @@ const value_map& procedure_call::map_or_empty(std::size_t i) const {
 procedure_catalog::procedure_catalog(std::string version) {
   add_server_procedures(*this, std::move(version));
   add_schema_procedures(*this);
-  add_metadata_procedure(*this);
+  add_census_procedures(*this);
+  add_index_listings(*this);
+  add_path_procedures(*this);
   add_write_procedures(*this);
   add_merge_nodes_procedure(*this);
   add_search_procedures(*this);

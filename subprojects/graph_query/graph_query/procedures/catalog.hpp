@@ -24,6 +24,8 @@ struct procedure_field {
 using candidate_source = std::function<bool(const index_definition&, std::span<const float> query, std::size_t k,
                                             std::vector<entity_id>& candidates)>;
 
+class procedure_catalog;
+
 struct procedure_call {
   /// One per input: null, or of its type. One that was left out is null.
   std::span<const value> arguments;
@@ -32,15 +34,17 @@ struct procedure_call {
   graph_writer* writer;
   /// Takes one value per output, and returns false if it wants no more rows.
   function_ref<bool(std::span<const value>)> yield;
-  /// What the statement has changed so far.
-  const graph_writer& changes;
+  /// For what the statement has changed so far, and for virtual entities.
+  graph_writer& changes;
   /// It may be empty.
   const candidate_source& nearest;
+  const procedure_catalog& catalog;
 
   /// Fails for null.
   const value& required(std::size_t i) const;
   /// Empty for null.
   const value_map& map_or_empty(std::size_t i) const;
+  value name_of(token t) const { return value::string(data.token_name(t)); }
 };
 
 struct procedure {
@@ -68,6 +72,8 @@ class procedure_catalog {
   void add(procedure p);
   /// In any letter case; null if there is none.
   const procedure* find(std::string_view name) const;
+  /// By their names in lower case.
+  const std::map<std::string, procedure>& all() const { return by_name_; }
 
  private:
   std::map<std::string, procedure> by_name_;

@@ -49,8 +49,10 @@ bool query_label(const procedure_call& in) {
   const auto& name = in.required(0).as_string();
   const auto& query = in.required(1);
   const auto label = in.data.find_token(name);
+  in.data.depend_on_schema();
   const auto rank = [&](const index_definition* index) {
-    return std::pair(index->dimensions != query.as_list().size(), std::string_view(index->name));
+    return std::pair(index->dimensions != 0 && index->dimensions != query.as_list().size(),
+                     std::string_view(index->name));
   };
   auto indexes = in.data.indexes();
   std::erase_if(indexes, [&](const index_definition* index) {
@@ -127,7 +129,7 @@ bool list_analyzers(const procedure_call& in) {
   });
 }
 
-/// An index answers correctly from the moment that it exists, so there is nothing to wait for.
+/// An index answers correctly from the moment that it exists, and its statistics are exact. So there is nothing to do.
 bool await_index(const procedure_call& in) {
   const auto& name = in.required(0).as_string();
   if (!in.data.find_index(name)) fail(errors::schema_not_found, "There is no index `{}`", name);
@@ -167,6 +169,9 @@ void add_search_procedures(procedure_catalog& catalog) {
   catalog.add({"db.index.fulltext.listAvailableAnalyzers", {}, {{"analyzer", string}}, list_analyzers});
 
   catalog.add({"db.awaitIndex", {{"indexName", string}, {"timeOutSeconds", integer}}, {}, await_index, 1});
+  catalog.add({"db.resampleIndex", {{"indexName", string}}, {}, await_index});
+  for (const auto* name : {"db.resampleOutdatedIndexes", "db.index.fulltext.awaitEventuallyConsistentIndexRefresh"})
+    catalog.add({name, {}, {}, [](const procedure_call&) { return true; }});
   catalog.add({"db.awaitIndexes", {{"timeOutSeconds", integer}}, {}, [](const procedure_call&) { return true; }, 1});
 }
 

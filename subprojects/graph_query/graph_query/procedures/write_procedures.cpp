@@ -2,9 +2,11 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <limits>
 
 #include "graph_query/error.hpp"
 #include "graph_query/procedures/built_in.hpp"
+#include "graph_query/store/embedding.hpp"
 #include "graph_query/store/entities.hpp"
 #include "graph_query/values/comparison.hpp"
 
@@ -32,7 +34,7 @@ bool has_properties(const graph& g, const entity_view& entity, const value_map& 
   return std::ranges::all_of(wanted, [&](const auto& entry) {
     budget::spend_on_bytes(entry.first.size());
     const auto* stored = find(*entity.properties, g.find_token(entry.first));
-    return stored && equals(*stored, entry.second) == true;
+    return stored && equals(readable(*stored), entry.second) == true;
   });
 }
 
@@ -46,7 +48,7 @@ void for_each_candidate(const graph& g, const std::vector<token>& labels, const 
     budget::spend(1 + labels.size());
     const auto key = index->entities == entity_kind::node ? index_key(*index, {labels, &properties}) : value();
     if (key.is_null()) continue;
-    g.scan_index(index->name, key, key, visit);
+    g.seek_key(index->name, key, visit);
     return;
   }
   if (labels.empty()) {
@@ -88,9 +90,8 @@ bool merge_relationship(const procedure_call& in) {
   const auto type = in.writer->intern(in.required(1).as_string());
   const auto& identity = identifying_properties(in, 2);
   value_list matches;
-  in.data.expand(start.id(), direction::outgoing, {&type, 1}, [&](const edge& e) {
-    if (e.neighbour == end.id() &&
-        has_properties(in.data, in.data.view(entity_kind::relationship, e.relationship), identity))
+  in.data.expand_between(start.id(), end.id(), direction::outgoing, {&type, 1}, [&](const edge& e) {
+    if (identity.empty() || has_properties(in.data, in.data.view(entity_kind::relationship, e.relationship), identity))
       matches.push_back(value::relationship(e.relationship, type));
     return true;
   });
@@ -118,7 +119,11 @@ bool set_vector_property(const procedure_call& in) {
   for (const auto& component : given) {
     if (!component.is_in(types::number) || !std::isfinite(component.as_number()))
       fail(errors::invalid_argument, "A vector holds finite numbers, but its element {} is none", floats.size());
-    floats.push_back(value::floating(component.as_number()));
+    // As in Neo4j, an embedding keeps 32 bits of each number.
+    const auto number = component.as_number();
+    const bool is_rounded =
+        given.size() >= embedding::size_min && std::abs(number) <= std::numeric_limits<float>::max();
+    floats.push_back(value::floating(is_rounded ? static_cast<float>(number) : number));
   }
   in.writer->set_properties(in.required(0), {{in.required(1).as_string(), value::list(std::move(floats))}}, false);
   return true;

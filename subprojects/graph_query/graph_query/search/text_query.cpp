@@ -1,6 +1,7 @@
 #include "graph_query/search/text_query.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <utility>
 
 #include "graph_query/budget.hpp"
@@ -90,13 +91,37 @@ class text_query_parser {
       if (at_end()) refuse("a phrase is never closed");
       phrase.pieces[0] += take_character();
     }
-    if (sees_one_of("~")) refuse("proximity searches are not supported");
+    if (accept('~')) phrase.edits = static_cast<unsigned>(take_number(0));
     return phrase;
   }
 
+  text_query parse_regex() {
+    text_query pattern{.kind = shape::regex, .pieces = {""}};
+    while (!accept('/')) {
+      if (at_end()) refuse("a regular expression is never closed");
+      if (accept('\\')) pattern.pieces[0] += '\\';
+      if (!at_end()) pattern.pieces[0] += text_[at_++];
+    }
+    return pattern;
+  }
+
+  /// `[a TO b]`, with `{` or `}` for a bound that is left out.
+  text_query parse_range() {
+    text_query range{.kind = shape::range, .pieces = {"", ""}, .wildcards = {text_[at_++]}};
+    for (auto& bound : range.pieces) {
+      while (!at_end() && is_gap(at_)) at_ += space_length(at_);
+      if (&bound != range.pieces.data() && !accept_operator("TO")) refuse("a range has the form [a TO b]");
+      while (!is_gap(at_) && !sees_one_of("]}")) bound += take_character();
+    }
+    skip_gaps();
+    if (!sees_one_of("]}")) refuse("a range is never closed");
+    range.wildcards += text_[at_++];
+    return range;
+  }
+
   text_query parse_word() {
-    if (sees_one_of("[]{}")) refuse("ranges are not supported");
-    if (sees_one_of("/")) refuse("regular expressions are not supported");
+    if (sees_one_of("[{")) return parse_range();
+    if (accept('/')) return parse_regex();
     if (ends_word(at_) || sees_one_of("+-")) refuse("a word, a phrase or '(' is expected");
     text_query word{.kind = shape::words, .pieces = {""}};
     while (!ends_word(at_)) {
@@ -110,9 +135,14 @@ class text_query_parser {
       }
     }
     if (!accept('~')) return word;
-    const auto edits = take_number(2);
+    auto edits = take_number(2);
+    // A fraction is the share of the word that must stay.
+    if (edits > 0 && edits < 1)
+      edits = std::min(
+          std::floor((1 - static_cast<float>(edits)) * static_cast<double>(code_point_count(word.pieces[0]))), 2.0);
     if (word.kind == shape::wildcard) refuse("a word cannot have both wildcards and ~");
-    if ((edits != 0 && edits != 1 && edits != 2) || !ends_word(at_)) refuse("~ takes 0, 1 or 2 edits");
+    if ((edits != 0 && edits != 1 && edits != 2) || !ends_word(at_))
+      refuse("~ takes 0, 1 or 2 edits, or a similarity below 1");
     word.kind = shape::fuzzy;
     word.edits = static_cast<unsigned>(edits);
     return word;

@@ -19,10 +19,11 @@ class neighbour_heap {
   neighbour_heap(const graph& g, const index_definition& index, const value_list& query, std::size_t k,
                  reservation& memory)
       : g_(g), index_(index), k_(k), memory_(memory) {
-    if (query.size() != index.dimensions)
+    if (query.empty()) fail(errors::invalid_argument, "A vector cannot be empty");
+    if (index.dimensions != 0 && query.size() != index.dimensions)
       fail(errors::invalid_argument, "Index `{}` has {} dimensions, but the query vector has {}", index.name,
            index.dimensions, query.size());
-    memory.add(query.size() * (sizeof(double) + 2 * sizeof(float)));
+    memory.add(query.size() * (2 * sizeof(double) + sizeof(float)));
     budget::spend_on_bytes(query.size() * sizeof(value));
     for (const auto& item : query) {
       if (!item.is_in(types::number) || !(std::abs(item.as_number()) <= std::numeric_limits<float>::max()))
@@ -42,8 +43,8 @@ class neighbour_heap {
   void offer(entity_id id) {
     budget::spend();
     const auto entity = g_.view(index_.entities, id);
-    if (!indexed_vector(index_, entity, scratch_)) return;
-    const neighbour next{id, closeness_of(find(*entity.properties, index_.properties[0])->as_list())};
+    if (!indexed_vector(index_, entity, scratch_) || scratch_.size() != query_.size()) return;
+    const neighbour next{id, closeness_of(scratch_)};
     if (is_full()) {
       if (!is_closer(next, best_.front())) return;
       std::pop_heap(best_.begin(), best_.end(), is_closer);
@@ -63,18 +64,18 @@ class neighbour_heap {
  private:
   bool is_cosine() const { return index_.similarity == vector_similarity::cosine; }
 
-  double closeness_of(const value_list& stored) const {
+  double closeness_of(const std::vector<double>& stored) const {
     double sum = 0;
     if (!is_cosine()) {
       for (std::size_t i = 0; i < query_.size(); ++i) {
-        const auto difference = stored[i].as_number() - query_[i];
+        const auto difference = stored[i] - query_[i];
         sum += difference * difference;
       }
       return -sum;
     }
     double squares = 0;
     for (std::size_t i = 0; i < query_.size(); ++i) {
-      const auto component = stored[i].as_number();
+      const auto component = stored[i];
       sum += component * query_[i];
       squares += component * component;
     }
@@ -85,9 +86,9 @@ class neighbour_heap {
   const index_definition& index_;
   std::size_t k_;
   reservation& memory_;
-  std::vector<double> query_;
+  std::vector<double> query_, scratch_;
   double query_squares_ = 0;
-  std::vector<float> rounded_query_, scratch_;
+  std::vector<float> rounded_query_;
   /// The farthest is on top.
   std::vector<neighbour> best_;
 };
@@ -113,6 +114,7 @@ bool offer_candidates(const procedure_call& in, const index_definition& index, s
 
 std::vector<neighbour> nearest_neighbours(const procedure_call& in, const index_definition& index,
                                           const value_list& query, std::size_t k, reservation& memory) {
+  in.data.depend_on_index(index.name);
   neighbour_heap best(in.data, index, query, k, memory);
   if (!offer_candidates(in, index, k, best)) {
     best.clear();

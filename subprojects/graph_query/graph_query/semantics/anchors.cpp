@@ -55,6 +55,11 @@ bool is_anchored(const match_clause& match, const std::vector<slot>& introduced)
     for (const auto& node : path.nodes) nodes.insert(node.id.variable);
   for (const auto variable : introduced)
     if (nodes.contains(variable)) unreached.insert(variable);
+  // A quantified pattern waits for the variables that it reads, and a scan may have to find them.
+  for (const auto& path : match.paths)
+    for (const auto& r : path.relationships)
+      if (r.group && std::ranges::find_first_of(r.group->outer_reads, introduced) != r.group->outer_reads.end())
+        return false;
   // The planner expands from what is bound before it scans anything.
   follow_paths(match, false, unreached);
   if (unreached.empty()) return true;

@@ -63,7 +63,8 @@ class clause_binder {
   std::vector<identifier> bind(single_query& part, const scope* importable) {
     is_alone_ = role_ == query_role::statement && whole_.parts.size() == 1 && part.clauses.size() == 1;
     for (auto& c : part.clauses) {
-      if (returned_) fail_at(c.at, errors::invalid_composition, "RETURN must be the last clause; use WITH to go on");
+      if (returned_)
+        fail_at(c.at, errors::invalid_composition, "RETURN or FINISH must be the last clause; use WITH to go on");
       current_ = &c;
       can_end_ = false;
       leading_scope_ = &c == part.clauses.data() ? importable : nullptr;
@@ -156,7 +157,8 @@ class clause_binder {
   void on(call_clause& call) {
     const auto at = current_->at;
     call.callee = a_.procedures.find(call.name);
-    if (!call.callee) fail_at(at, errors::unknown_procedure, "Unknown procedure {}", call.name);
+    if (!call.callee)
+      fail_at(at, errors::unknown_procedure, "Unknown procedure {}{}", call.name, hint_for_name(call.name));
     bind_procedure_arguments(a_, names_, call, at, is_alone_);
     a_.access.unanchored = true;
     if (call.callee->writes) begin_write();
@@ -206,7 +208,12 @@ class clause_binder {
         fail_at(column.at, errors::already_bound, "Variable `{}` is already defined outside the subquery", column.name);
       current_->introduced.push_back(column.variable);
     }
+    if (call.status.name.empty()) return;
+    a_.declare(names_, call.status, {types::map});
+    current_->introduced.push_back(call.status.variable);
   }
+
+  void on(finish_clause& /*finish*/) { can_end_ = returned_ = true; }
 
   void on(schema_clause& command) {
     begin_update();

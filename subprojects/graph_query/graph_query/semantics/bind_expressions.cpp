@@ -4,34 +4,13 @@
 #include <utility>
 
 #include "graph_query/budget.hpp"
+#include "graph_query/functions/aggregate_signatures.hpp"
 #include "graph_query/functions/functions.hpp"
 #include "graph_query/semantics/binder.hpp"
 #include "graph_query/values/unicode.hpp"
 
 namespace waggle::graph_query {
 namespace {
-
-struct aggregate_signature {
-  std::string_view name;
-  aggregate_kind kind;
-  type_set argument;
-  type_set result;
-  std::size_t argument_count = 1;
-};
-
-constexpr type_set summable = types::number | types::duration;
-constexpr auto aggregate_signatures = std::to_array<aggregate_signature>({
-    {"count", aggregate_kind::count, types::any, types::integer},
-    {"sum", aggregate_kind::sum, summable, summable},
-    {"avg", aggregate_kind::avg, summable, summable},
-    {"min", aggregate_kind::min, types::any, types::any},
-    {"max", aggregate_kind::max, types::any, types::any},
-    {"collect", aggregate_kind::collect, types::any, types::list},
-    {"stDev", aggregate_kind::stdev, types::number, types::floating},
-    {"stDevP", aggregate_kind::stdev_population, types::number, types::floating},
-    {"percentileCont", aggregate_kind::percentile_continuous, types::number, types::floating, 2},
-    {"percentileDisc", aggregate_kind::percentile_discrete, types::number, types::number, 2},
-});
 
 const aggregate_signature* aggregate_of(const expression& e) {
   if (e.kind != expression_kind::call && e.kind != expression_kind::aggregate) return nullptr;
@@ -57,6 +36,17 @@ void check_argument_count(const expression& call, std::size_t least, std::size_t
   const auto* bound = least == most ? "" : given < least ? "at least " : "at most ";
   fail_at(call.at, errors::wrong_argument_count, "{}() takes {}{} argument(s), but got {}", call.name.text, bound,
           given < least ? least : most, given);
+}
+
+/// `size([pattern | 1])` is `COUNT { pattern }`, which needs no list.
+bool count_instead_of_size(expression& call) {
+  if (!equal_ignoring_case(call.name.text, "size") || call.operands.size() != 1) return false;
+  const auto list = call.operands[0];
+  if (list->kind != expression_kind::collect || !list->name.text.starts_with('[')) return false;
+  call = std::move(*list);
+  call.kind = expression_kind::count;
+  call.name.text = "size(" + call.name.text + ")";
+  return true;
 }
 
 /// Declares the element of a list for as long as it lives, hiding a variable of the same name.
@@ -112,6 +102,8 @@ class expression_binder {
  private:
   const variable* column_for(const expression& e) const {
     if (!view_ || view_->columns.empty()) return nullptr;
+    // Its text lacks the subject.
+    if (e.kind == expression_kind::case_subject || e.kind == expression_kind::case_test) return nullptr;
     if (e.kind == expression_kind::variable && view_->before_grouping == nullptr && names_.contains(e.name.text))
       return nullptr;
     const auto found = view_->columns.find(canonical_text(e));
@@ -146,6 +138,8 @@ class expression_binder {
       case negation:
       case unary_plus: return expect(*e.operands[0], summable, "A sign");
       case add: return {(bind_all(e) & ~types::number) == 0 ? types::number : types::scalar | types::list};
+      case concatenate: return bind_arithmetic(e, types::string | types::list);
+      case case_subject: e.variable = case_subject_; return {};
       case subtract: return bind_arithmetic(e, summable | types::temporal);
       case multiply:
       case divide: return bind_arithmetic(e, summable);
@@ -200,7 +194,7 @@ class expression_binder {
 
   static_type bind_property(expression& e) {
     const auto type = bind(*e.operands[0]);
-    if (type.fits(types::entity | types::map | types::temporal | types::duration)) return {};
+    if (type.fits(types::entity | types::map | types::temporal | types::duration | types::point)) return {};
     // openCypher counts the misuse of a path as a syntax error.
     const auto code = type.possible == types::path ? errors::wrong_static_type : errors::wrong_type;
     fail_at(e.at, code, "Type {} has no property `{}`", names_of(type.possible), e.name.text);
@@ -234,7 +228,12 @@ class expression_binder {
     if (has_subject) bind(*e.operands[0]);
     type_set possible = e.operands[1] ? bind(*e.operands[1]).possible : 0;
     for (std::size_t i = 2; i < e.operands.size(); i += 2) {
-      if (has_subject) {
+      if (e.operand(i).kind == expression_kind::case_test) {
+        if (e.variable == no_slot) e.variable = a_.new_slot(e.at);
+        const auto outer = std::exchange(case_subject_, e.variable);
+        bind(*e.operands[i]);
+        case_subject_ = outer;
+      } else if (has_subject) {
         bind(*e.operands[i]);
       } else {
         condition(*e.operands[i]);
@@ -315,8 +314,9 @@ class expression_binder {
       e.kind = expression_kind::coalesce;
       return {bind_all(e)};
     }
+    if (count_instead_of_size(e)) return bind_parts(e);
     const auto* f = e.callee = find_function(e.name.text);
-    if (!f) fail_at(e.at, errors::unknown_function, "Unknown function {}()", e.name.text);
+    if (!f) fail_at(e.at, errors::unknown_function, "Unknown function {}(){}", e.name.text, hint_for_name(e.name.text));
     check_argument_count(e, f->parameter_count() - f->optional, f->parameter_count());
     for (std::size_t i = 0; i < e.operands.size(); ++i) expect(*e.operands[i], f->parameters.at(i), e.name.text + "()");
     e.is_volatile = f->nulls == behaviour::varies;
@@ -329,6 +329,7 @@ class expression_binder {
   const projection_view* view_;
   bool beside_aggregates_;
   std::set<std::string> locals_;
+  slot case_subject_ = no_slot;
 };
 
 }  // namespace
@@ -343,6 +344,12 @@ static_type bind_typed(analysis& a, scope& names, expression& e, type_set expect
 
 void bind_condition(analysis& a, scope& names, expression& e, const projection_view* view) {
   expression_binder(a, names, view, e).condition(e);
+}
+
+std::string_view hint_for_name(std::string_view name) {
+  const auto lower = ascii_lower(name);
+  if (lower.starts_with("gds.")) return "; Graph Data Science is not supported";
+  return lower.starts_with("apoc.") ? "; SHOW FUNCTIONS and SHOW PROCEDURES list the supported part of APOC" : "";
 }
 
 bool has_aggregate(const expression& e) {

@@ -22,6 +22,20 @@ std::vector<slot> bind_merged_pattern(analysis& a, scope& names, match_clause& p
 /// Fails unless the test only lists labels, as CREATE and SET need it to.
 void require_label_list(const expression& labels);
 
+/// Resolves a pattern's variable, or declares it and adds it to `introduced`.
+void bind_element(analysis& a, scope& names, identifier& id, const static_type& type, std::vector<slot>& introduced);
+/// Turns the labels, property maps and conditions of a path into predicates.
+void bind_path_conditions(analysis& a, scope& names, path_pattern& path, std::vector<expression_ptr>& out);
+/// Splits a bound condition into parts that the planner can place on their own.
+void add_conjuncts(const expression_ptr& e, std::vector<expression_ptr>& out);
+expression_ptr comparison_of(comparator sign, const expression_ptr& left, const expression_ptr& right);
+
+// bind_paths.cpp; each pattern is bound in two passes, because a condition may read what is declared after it.
+void declare_group(analysis& a, scope& names, path_group& group, std::vector<slot>& introduced);
+void bind_group_conditions(analysis& a, scope& names, relationship_pattern& repeated);
+/// The elements between the ends, which are bound.
+void declare_interior(analysis& a, scope& names, path_pattern& path, std::vector<slot>& introduced);
+
 // bind_projection.cpp
 /// Returns the scope after it.
 scope bind_projection(analysis& a, const scope& names, projection_clause& projection, offset at, bool needs_aliases);
@@ -46,6 +60,8 @@ static_type bind_expression(analysis& a, scope& names, expression& e, const proj
 static_type bind_typed(analysis& a, scope& names, expression& e, type_set expected, std::string_view user);
 /// A condition, which may also be a bare pattern.
 void bind_condition(analysis& a, scope& names, expression& e, const projection_view* view = nullptr);
+/// For the error about an unknown function or procedure. It may be empty.
+std::string_view hint_for_name(std::string_view name);
 /// Before binding, and not counting subqueries.
 bool has_aggregate(const expression& e);
 

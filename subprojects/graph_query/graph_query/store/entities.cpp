@@ -1,8 +1,10 @@
 #include "graph_query/store/entities.hpp"
 
+#include <algorithm>
 #include <charconv>
 
 #include "graph_query/error.hpp"
+#include "graph_query/store/embedding.hpp"
 #include "graph_query/values/printing.hpp"
 
 namespace waggle::graph_query {
@@ -48,12 +50,16 @@ entity_view existing(const graph& g, const value& entity) {
   return view;
 }
 
-value properties_of(const graph& g, const value& entity_or_map) {
+value properties_of(const graph& g, const value& entity_or_map, std::span<const std::string> unread) {
   if (entity_or_map.is(value_type::map)) return entity_or_map;
   const auto& properties = *existing(g, entity_or_map).properties;
   value_map entries;
   entries.reserve(properties.size());
-  for (const auto& p : properties) entries.emplace_back(g.token_name(p.key), p.content);
+  for (const auto& p : properties) {
+    const auto& key = g.token_name(p.key);
+    const bool is_skipped = p.content.is(value_type::embedding) && std::ranges::count(unread, key) != 0;
+    entries.emplace_back(key, is_skipped ? value() : readable(p.content));
+  }
   return value::map(std::move(entries));
 }
 

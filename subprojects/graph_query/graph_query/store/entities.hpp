@@ -1,6 +1,7 @@
 #pragma once
 // Reads nodes and relationships through the values that refer to them. Any thread that may read the graph.
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -19,8 +20,8 @@ value entity_value(const graph& g, entity_kind kind, entity_id id);
 /// Fails if the statement has deleted the entity.
 entity_view existing(const graph& g, const value& entity);
 
-/// A map of an entity's properties. A map stays as it is.
-value properties_of(const graph& g, const value& entity_or_map);
+/// A map of an entity's properties. A map stays as it is. The embeddings among `unread` are left null.
+value properties_of(const graph& g, const value& entity_or_map, std::span<const std::string> unread = {});
 
 /// "n12" or "r12".
 std::string element_id(entity_kind kind, entity_id id);

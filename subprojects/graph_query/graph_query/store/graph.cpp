@@ -5,6 +5,9 @@
 #include <limits>
 
 #include "graph_query/budget.hpp"
+#include "graph_query/limits.hpp"
+#include "graph_query/store/embedding.hpp"
+#include "graph_query/values/comparison.hpp"
 
 namespace waggle::graph_query {
 
@@ -16,33 +19,55 @@ bool has_indexed_label(const index_definition& index, const entity_view& entity)
 }
 
 value index_key(const index_definition& index, const entity_view& entity) {
-  if (index.kind != index_kind::range || !has_indexed_label(index, entity)) return {};
+  if (!is_ordered(index.kind) || !has_indexed_label(index, entity)) return {};
   value_list parts;
   if (index.properties.size() > 1) parts.reserve(index.properties.size());
   for (const auto key : index.properties) {
     const auto* part = find(*entity.properties, key);
     if (!part) return {};
-    if (index.properties.size() == 1) return *part;
-    parts.push_back(*part);
+    if (index.properties.size() == 1) return readable(*part);
+    parts.push_back(readable(*part));
   }
   return value::list(std::move(parts));
 }
 
-bool indexed_vector(const index_definition& index, const entity_view& entity, std::vector<float>& out) {
+bool indexed_vector(const index_definition& index, const entity_view& entity, std::vector<double>& out) {
   if (index.kind != index_kind::vector || !has_indexed_label(index, entity)) return false;
   const auto* stored = find(*entity.properties, index.properties[0]);
-  if (!stored || !stored->is(value_type::list) || stored->as_list().size() != index.dimensions) return false;
-  budget::spend_on_bytes(index.dimensions * sizeof(value));
-  out.resize(index.dimensions);
-  auto next = out.begin();
-  bool is_zero = true;
-  for (const auto& item : stored->as_list()) {
-    if (!item.is_in(types::number) || !(std::abs(item.as_number()) <= std::numeric_limits<float>::max())) return false;
-    *next = static_cast<float>(item.as_number());
-    is_zero = is_zero && *next == 0;
-    ++next;
+  if (!stored || !(stored->is(value_type::list) || stored->is(value_type::embedding))) return false;
+  const auto size = stored->is(value_type::list) ? stored->as_list().size() : stored->as_embedding().shape.size;
+  if (index.dimensions == 0 ? size == 0 || size > limits::vector_dimensions : size != index.dimensions) return false;
+  if (!read_numbers(*stored, out) ||
+      !std::ranges::all_of(out, [](double x) { return std::abs(x) <= std::numeric_limits<float>::max(); }))
+    return false;
+  return index.similarity != vector_similarity::cosine ||
+         std::ranges::any_of(out, [](double x) { return static_cast<float>(x) != 0; });
+}
+
+std::weak_ordering index_range::place_of(const value& key) const {
+  const auto* part = &key;
+  if (prefix) {
+    const auto& parts = key.as_list();
+    for (std::size_t i = 0; i < prefix->size(); ++i)
+      if (const auto place = order(parts[i], (*prefix)[i]); std::is_neq(place)) return place;
+    if (prefix->size() == parts.size()) return std::weak_ordering::equivalent;
+    part = &parts[prefix->size()];
   }
-  return !is_zero || index.similarity != vector_similarity::cosine;
+  if (low.is_same(high)) return low.is_null() ? std::weak_ordering::equivalent : order(*part, low);
+  if (low.is_null() ? rank_of(part->type()) < rank_of(high.type()) : std::is_lt(order(*part, low)))
+    return std::weak_ordering::less;
+  const bool is_after = high.is_null() ? rank_of(part->type()) > rank_of(low.type()) : std::is_gt(order(*part, high));
+  return is_after ? std::weak_ordering::greater : std::weak_ordering::equivalent;
+}
+
+bool graph::expand_between(entity_id from, entity_id to, direction way, std::span<const token> types,
+                           function_ref<bool(const edge&)> visit) const {
+  constexpr std::int64_t few = 8;
+  const auto near_degree = estimated_degree(from, way, types);
+  const bool turns = near_degree > few && estimated_degree(to, opposite(way), types) < near_degree;
+  return expand(turns ? to : from, turns ? opposite(way) : way, types, [&](const edge& e) {
+    return e.neighbour != (turns ? from : to) || visit({e.relationship, e.type, to});
+  });
 }
 
 entity_view graph::view(entity_kind kind, entity_id id) const {

@@ -10,7 +10,9 @@ namespace waggle::graph_query {
 void apply_options(index_definition& index, const value& options);
 value options_of(const index_definition& index);
 
-/// "RANGE", "VECTOR" or "FULLTEXT".
+/// Such as "RANGE".
 std::string_view name_of(index_kind kind);
+/// The name that Neo4j gives to its implementation.
+std::string_view provider_of(index_kind kind);
 
 }  // namespace waggle::graph_query

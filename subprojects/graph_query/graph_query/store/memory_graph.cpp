@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <atomic>
 #include <utility>
 
 #include "graph_query/budget.hpp"
@@ -72,6 +73,31 @@ void prefetch_properties(const Slots& slots, std::span<const entity_id> ids) {
       if (p.content.is(value_type::string)) prefetch_line(&p.content.as_string());
 }
 
+/// -1 is what the protocols show for an id that is unknown.
+constexpr entity_id first_virtual_id = -2;
+
+template <class Record>
+entity_id append_virtual(std::vector<std::unique_ptr<Record>>& records, Record record) {
+  budget::charge(2 * sizeof(Record) + record.properties.heap_bytes());
+  std::ranges::sort(record.properties, {}, &property::key);
+  records.push_back(std::make_unique<Record>(std::move(record)));
+  return first_virtual_id + 1 - std::ssize(records);
+}
+
+template <class Record>
+const Record* find_virtual(const std::vector<std::unique_ptr<Record>>& records, entity_id id) {
+  if (id > first_virtual_id || id <= first_virtual_id - std::ssize(records)) return nullptr;
+  return records[static_cast<std::size_t>(first_virtual_id - id)].get();
+}
+
+bool are_same(const entity_view& a, const entity_view& b) {
+  if (!a.properties || !b.properties) return a.properties == b.properties;
+  const auto is_same = [](const property& x, const property& y) {
+    return x.key == y.key && x.content.is_same(y.content);
+  };
+  return std::ranges::equal(a.labels, b.labels) && std::ranges::equal(*a.properties, *b.properties, is_same);
+}
+
 std::size_t number_of(entity_kind kind) { return static_cast<std::size_t>(kind); }
 
 }  // namespace
@@ -90,12 +116,16 @@ struct memory_graph::contents {
     std::size_t name_bytes = 0;
     std::array<entity_id, 2> next_ids{};
   } issued;
+  /// The next ids, for all versions.
+  std::shared_ptr<std::array<std::atomic<entity_id>, 2>> id_source =
+      std::make_shared<std::array<std::atomic<entity_id>, 2>>();
   const text_analyzers* analyzers = nullptr;
+  bool (*is_upgraded)() = nullptr;
   persistent_array<node_slot, 512> nodes;
   persistent_array<relationship_slot, 1024> relationships;
   adjacency outgoing, incoming;
-  persistent_map<token, id_bitmap> nodes_by_label;
-  persistent_map<token, std::int64_t> type_counts;
+  /// Nodes, then relationships.
+  std::array<persistent_map<token, id_bitmap>, 2> by_label;
   std::array<std::int64_t, 2> counts{};
   std::vector<stored_index> indexes;
   std::size_t record_bytes = 0;
@@ -109,8 +139,7 @@ const stored_index& memory_graph::contents::index_named(std::string_view name) c
 }
 
 void memory_graph::contents::count_label(entity_kind kind, entity_id id, token label, int change) {
-  if (kind == entity_kind::relationship) return type_counts.update(label, [&](std::int64_t& n) { n += change; });
-  nodes_by_label.update(label, [&](id_bitmap& ids) {
+  by_label.at(number_of(kind)).update(label, [&](id_bitmap& ids) {
     record_bytes -= ids.heap_bytes();
     ids.set(id, change > 0);
     record_bytes += ids.heap_bytes();
@@ -121,7 +150,7 @@ void memory_graph::contents::reindex(stored_index& index, entity_id id, const en
                                      const entity_view& after) {
   const auto& definition = *index.definition;
   const auto bytes_before = index.heap_bytes();
-  if (definition.kind == index_kind::range) {
+  if (is_ordered(definition.kind)) {
     index.keys.update(id, index_key(definition, before), index_key(definition, after));
   } else if (definition.kind == index_kind::fulltext) {
     index.postings.update(definition, *analyzers, id, before, after);
@@ -145,9 +174,13 @@ void memory_graph::contents::derive(entity_kind kind, entity_id id, const entity
   next = std::max(next, id + 1);
 }
 
-memory_graph::memory_graph(const text_analyzers* analyzers) : contents_(std::make_unique<contents>()) {
+memory_graph::memory_graph(const text_analyzers* analyzers, bool (*is_upgraded)())
+    : contents_(std::make_unique<contents>()) {
   contents_->analyzers = analyzers;
+  contents_->is_upgraded = is_upgraded;
 }
+
+bool memory_graph::has_new_formats() const { return !contents_->is_upgraded || contents_->is_upgraded(); }
 
 memory_graph::memory_graph(const memory_graph& other) : contents_(std::make_unique<contents>(*other.contents_)) {}
 
@@ -167,6 +200,24 @@ std::function<void()> memory_graph::savepoint() {
     restored->issued = contents_->issued;
     contents_ = std::move(restored);
   };
+}
+
+void memory_graph::become(const memory_graph& other) { contents_ = std::make_unique<contents>(*other.contents_); }
+
+bool memory_graph::is_related_to(const memory_graph& other) const {
+  return contents_->id_source == other.contents_->id_source;
+}
+
+bool memory_graph::scan_differences(const memory_graph& other, function_ref<bool(entity_kind, entity_id)> visit) const {
+  const auto of_kind = [&](entity_kind kind) {
+    return [&, kind](std::uint64_t number) {
+      const auto id = static_cast<entity_id>(number);
+      budget::spend();
+      return are_same(view(kind, id), other.view(kind, id)) || visit(kind, id);
+    };
+  };
+  return contents_->nodes.scan_unshared(other.contents_->nodes, of_kind(entity_kind::node)) &&
+         contents_->relationships.scan_unshared(other.contents_->relationships, of_kind(entity_kind::relationship));
 }
 
 void memory_graph::reserve_ids(entity_kind kind, entity_id next) {
@@ -204,16 +255,25 @@ token memory_graph::intern(std::string_view name) {
 
 const node_record* memory_graph::node(entity_id id) const {
   const auto* found = contents_->nodes.find(static_cast<std::uint64_t>(id));
-  return found ? &found->record : nullptr;
+  return found ? &found->record : find_virtual(virtual_nodes_, id);
 }
 
 const relationship_record* memory_graph::relationship(entity_id id) const {
   const auto* found = contents_->relationships.find(static_cast<std::uint64_t>(id));
-  return found ? &found->record : nullptr;
+  return found ? &found->record : find_virtual(virtual_relationships_, id);
 }
 
+entity_id memory_graph::add_virtual(node_record record) { return append_virtual(virtual_nodes_, std::move(record)); }
+
+entity_id memory_graph::add_virtual(relationship_record record) {
+  return append_virtual(virtual_relationships_, std::move(record));
+}
+
+bool memory_graph::has_node(entity_id id) const { return node(id) != nullptr; }
+
 bool memory_graph::has_label(entity_id node, token label) const {
-  const auto* ids = contents_->nodes_by_label.find(label);
+  if (const auto* shown = find_virtual(virtual_nodes_, node)) return std::ranges::count(shown->labels, label) != 0;
+  const auto* ids = contents_->by_label[0].find(label);
   return ids && ids->contains(node);
 }
 
@@ -225,15 +285,30 @@ bool memory_graph::scan(entity_kind kind, id_visitor visit) const {
   return kind == entity_kind::node ? contents_->nodes.scan(visit_slot) : contents_->relationships.scan(visit_slot);
 }
 
-bool memory_graph::scan_relationships(function_ref<bool(entity_id, const relationship_record&)> visit) const {
-  return contents_->relationships.scan([&](std::uint64_t id, const relationship_slot& slot) {
-    budget::spend();
-    return visit(static_cast<entity_id>(id), slot.record);
+bool memory_graph::scan_relationships(std::span<const token> types, function_ref<bool(entity_id, token)> visit) const {
+  // The records of common types are read in the order in which they lie.
+  constexpr std::int64_t common_share = 4;
+  std::int64_t wanted = 0;
+  budget::spend(types.size());
+  for (const auto type : types) wanted += count(entity_kind::relationship, type);
+  if (types.empty() || common_share * wanted > count(entity_kind::relationship)) {
+    return contents_->relationships.scan([&](std::uint64_t id, const relationship_slot& slot) {
+      budget::spend(1 + types.size() / 16);
+      const auto type = slot.record.type;
+      return (!types.empty() && std::ranges::count(types, type) == 0) || visit(static_cast<entity_id>(id), type);
+    });
+  }
+  return std::ranges::all_of(types, [&](token type) {
+    const auto* ids = contents_->by_label[1].find(type);
+    return !ids || ids->scan([&](entity_id id) {
+      budget::spend();
+      return visit(id, type);
+    });
   });
 }
 
 bool memory_graph::scan_label(token label, id_visitor visit) const {
-  const auto* ids = contents_->nodes_by_label.find(label);
+  const auto* ids = contents_->by_label[0].find(label);
   return !ids || ids->scan([&](entity_id id) {
     budget::spend();
     return visit(id);
@@ -244,6 +319,16 @@ bool memory_graph::expand(entity_id node, direction way, std::span<const token> 
                           function_ref<bool(const edge&)> visit) const {
   return (way == direction::incoming || contents_->outgoing.visit(node, types, false, visit)) &&
          (way == direction::outgoing || contents_->incoming.visit(node, types, way == direction::both, visit));
+}
+
+std::int64_t memory_graph::degree(entity_id node, direction way, std::span<const token> types) const {
+  return (way == direction::incoming ? 0 : contents_->outgoing.count(node, types, false)) +
+         (way == direction::outgoing ? 0 : contents_->incoming.count(node, types, way == direction::both));
+}
+
+std::int64_t memory_graph::estimated_degree(entity_id node, direction way, std::span<const token> types) const {
+  return (way == direction::incoming ? 0 : contents_->outgoing.estimate(node, types)) +
+         (way == direction::outgoing ? 0 : contents_->incoming.estimate(node, types));
 }
 
 void memory_graph::prefetch(entity_kind kind, std::span<const entity_id> ids, entity_parts wanted) const {
@@ -260,8 +345,8 @@ std::vector<const index_definition*> memory_graph::indexes() const {
   return definitions;
 }
 
-bool memory_graph::scan_index(std::string_view name, const value& low, const value& high, id_visitor visit) const {
-  return contents_->index_named(name).keys.scan(low, high, visit);
+bool memory_graph::scan_index(std::string_view name, const index_range& range, id_visitor visit) const {
+  return contents_->index_named(name).keys.scan(range, visit);
 }
 
 const text_index& memory_graph::postings(std::string_view name) const { return contents_->index_named(name).postings; }
@@ -271,12 +356,13 @@ const text_analyzers* memory_graph::analyzers() const { return contents_->analyz
 std::int64_t memory_graph::count(entity_kind kind) const { return contents_->counts.at(number_of(kind)); }
 
 std::int64_t memory_graph::count(entity_kind kind, token label) const {
-  if (kind == entity_kind::node) {
-    const auto* ids = contents_->nodes_by_label.find(label);
-    return ids ? ids->size() : 0;
-  }
-  const auto* found = contents_->type_counts.find(label);
-  return found ? *found : 0;
+  const auto* ids = contents_->by_label.at(number_of(kind)).find(label);
+  return ids ? ids->size() : 0;
+}
+
+bool memory_graph::has_duplicates(std::string_view index) const {
+  const auto counts = statistics(index);
+  return counts.entries != counts.distinct_keys;
 }
 
 index_statistics memory_graph::statistics(std::string_view index) const {
@@ -284,6 +370,18 @@ index_statistics memory_graph::statistics(std::string_view index) const {
 }
 
 entity_id memory_graph::next_id(entity_kind kind) const { return contents_->issued.next_ids.at(number_of(kind)); }
+
+entity_id memory_graph::take_id(entity_kind kind) {
+  auto& next = contents_->id_source->at(number_of(kind));
+  auto seen = next.load(std::memory_order_relaxed);
+  for (;;)
+    if (const auto id = std::max(seen, next_id(kind)); next.compare_exchange_weak(seen, id + 1)) return id;
+}
+
+void memory_graph::return_ids(entity_kind kind, entity_id first, entity_id end) noexcept {
+  auto& [nodes, relationships] = *contents_->id_source;
+  (kind == entity_kind::node ? nodes : relationships).compare_exchange_strong(end, first);
+}
 
 void memory_graph::put(entity_id id, node_record record) {
   const auto place = place_for(id);
@@ -322,7 +420,7 @@ void memory_graph::add_index(index_definition definition) {
   const auto fields = definition.kind == index_kind::fulltext ? definition.properties.size() : 0;
   stored_index index{std::make_shared<const index_definition>(std::move(definition)), {}, text_index(fields)};
   const auto& added = *index.definition;
-  if (added.kind != index_kind::vector) {
+  if (is_ordered(added.kind) || added.kind == index_kind::fulltext) {
     scan_indexed(added, [&](entity_id id) {
       contents_->reindex(index, id, {}, view(added.entities, id));
       return true;

@@ -16,7 +16,8 @@ namespace waggle::graph_query {
 class memory_graph final : public graph {
  public:
   /// The analyzers outlive the graph and its forks. Without any, full-text indexes are refused.
-  explicit memory_graph(const text_analyzers* analyzers = nullptr);
+  /// Without `is_upgraded`, it always has the new formats.
+  explicit memory_graph(const text_analyzers* analyzers = nullptr, bool (*is_upgraded)() = nullptr);
   ~memory_graph() override;
   memory_graph& operator=(const memory_graph&) = delete;
 
@@ -24,6 +25,13 @@ class memory_graph final : public graph {
   static std::unique_ptr<memory_graph> fork(const std::shared_ptr<const memory_graph>& original);
   /// The present state, at the cost of a fork. This graph may be changed further.
   std::shared_ptr<const memory_graph> checkpoint();
+  /// Takes on the state of another version.
+  void become(const memory_graph& other);
+  /// Whether both come from one graph by forks.
+  bool is_related_to(const memory_graph& other) const;
+  /// Visits the entities that differ from those of a related graph, and maybe some that were written with equal values.
+  /// It takes time in their number.
+  bool scan_differences(const memory_graph& other, function_ref<bool(entity_kind, entity_id)> visit) const;
   /// Makes `next_id` at least `next`.
   void reserve_ids(entity_kind kind, entity_id next);
   /// An estimate of the heap that the graph would take alone, with property values and indexes. It takes
@@ -38,14 +46,14 @@ class memory_graph final : public graph {
   const relationship_record* relationship(entity_id id) const override;
   bool has_label(entity_id node, token label) const override;
   bool scan(entity_kind kind, id_visitor visit) const override;
-  bool scan_relationships(function_ref<bool(entity_id, const relationship_record&)> visit) const override;
+  bool scan_relationships(std::span<const token> types, function_ref<bool(entity_id, token)> visit) const override;
   bool scan_label(token label, id_visitor visit) const override;
   bool expand(entity_id node, direction way, std::span<const token> types,
               function_ref<bool(const edge&)> visit) const override;
   void prefetch(entity_kind kind, std::span<const entity_id> ids, entity_parts wanted) const override;
 
   std::vector<const index_definition*> indexes() const override;
-  bool scan_index(std::string_view name, const value& low, const value& high, id_visitor visit) const override;
+  bool scan_index(std::string_view name, const index_range& range, id_visitor visit) const override;
   const text_index& postings(std::string_view name) const override;
   const text_analyzers* analyzers() const override;
 
@@ -53,9 +61,18 @@ class memory_graph final : public graph {
   std::int64_t count(entity_kind kind, token label) const override;
   index_statistics statistics(std::string_view index) const override;
   std::size_t index_bytes() const override;
+  bool has_node(entity_id id) const override;
+  std::int64_t degree(entity_id node, direction way, std::span<const token> types) const override;
+  std::int64_t estimated_degree(entity_id node, direction way, std::span<const token> types) const override;
+  bool has_duplicates(std::string_view index) const override;
+  entity_id add_virtual(node_record record) override;
+  entity_id add_virtual(relationship_record record) override;
 
   token intern(std::string_view name) override;
   entity_id next_id(entity_kind kind) const override;
+  entity_id take_id(entity_kind kind) override;
+  void return_ids(entity_kind kind, entity_id first, entity_id end) noexcept override;
+  bool has_new_formats() const override;
   void put(entity_id id, node_record record) override;
   void put(entity_id id, relationship_record record) override;
   void erase(entity_kind kind, entity_id id) override;
@@ -69,6 +86,8 @@ class memory_graph final : public graph {
   memory_graph(const memory_graph& other);
 
   std::unique_ptr<contents> contents_;
+  std::vector<std::unique_ptr<node_record>> virtual_nodes_;
+  std::vector<std::unique_ptr<relationship_record>> virtual_relationships_;
 };
 
 }  // namespace waggle::graph_query

@@ -31,6 +31,15 @@ class persistent_array {
     return scan_page(root_, 0, visit);
   }
 
+  /// Visits the numbers of the items that may differ from those of `other`. It skips the pages that both share.
+  template <class Visit>
+  bool scan_unshared(const persistent_array& other, const Visit& visit) const {
+    const bool is_higher = root_bits_ >= other.root_bits_;
+    const auto& high = is_higher ? *this : other;
+    const auto& low = is_higher ? other : *this;
+    return scan_unshared_below(high.root_, high.root_bits_, low.root_, low.root_bits_, 0, visit);
+  }
+
   /// Passes the item, or an empty one, to `change`. To leave it empty removes it. The number is below 2^56.
   template <class Change>
   void update(std::uint64_t number, const Change& change) {
@@ -85,6 +94,28 @@ class persistent_array {
     prefix <<= BranchBits;
     for (const auto& below : p.branches.items())
       if (!scan_page(below, prefix++, visit)) return false;
+    return true;
+  }
+
+  /// A lower page stands where the first branches of the higher one lead.
+  template <class Visit>
+  static bool scan_unshared_below(const page& high, unsigned bits, const page& low, unsigned low_bits,
+                                  std::uint64_t prefix, const Visit& visit) {
+    const auto visit_item = [&](std::uint64_t number, const T&) { return visit(number); };
+    if (low.empty()) return scan_page(high, prefix, visit_item);
+    if (high.empty()) return scan_page(low, prefix, visit_item);
+    if (bits == low_bits && high.items.items().data() == low.items.items().data() &&
+        high.branches.items().data() == low.branches.items().data())
+      return true;
+    for (std::size_t i = 0; i < high.items.size(); ++i)
+      if (!(high.items[i].empty() && low.items[i].empty()) && !visit(prefix * leaf_size + i)) return false;
+    const page none;
+    for (std::size_t i = 0; i < high.branches.size(); ++i) {
+      const auto& beside = bits == low_bits ? low.branches[i] : i == 0 ? low : none;
+      if (!scan_unshared_below(high.branches[i], bits - BranchBits, beside, std::min(low_bits, bits - BranchBits),
+                               (prefix << BranchBits) + i, visit))
+        return false;
+    }
     return true;
   }
 

@@ -43,6 +43,12 @@ class persistent_map {
     return scan_page<bool (*)(const Key&)>(root_, nullptr, visit);
   }
 
+  /// From the last key for which `is_before` is true, towards the first.
+  template <class IsBefore, class Visit>
+  void scan_backward(const IsBefore& is_before, const Visit& visit) const {
+    scan_page_backward(root_, is_before, visit);
+  }
+
   /// Passes the key's value to `change`. A new key has a default value.
   template <class Change>
   void update(Key key, const Change& change) {
@@ -114,6 +120,18 @@ class persistent_map {
     const auto branches = p.branches.items();
     for (auto i = is_before ? count_before(branches.subspan(1), *is_before) : 0; i < branches.size(); ++i)
       if (!scan_page(branches[i].below, std::exchange(is_before, nullptr), visit)) return false;
+    return true;
+  }
+
+  template <class IsBefore, class Visit>
+  static bool scan_page_backward(const page& p, const IsBefore& is_before, const Visit& visit) {
+    if (p.is_leaf()) {
+      for (auto i = count_before(p.entries.items(), is_before); i-- > 0;)
+        if (!visit(p.entries[i].key, p.entries[i].value)) return false;
+      return true;
+    }
+    for (auto i = 1 + count_before(p.branches.items().subspan(1), is_before); i-- > 0;)
+      if (!scan_page_backward(p.branches[i].below, is_before, visit)) return false;
     return true;
   }
 

@@ -23,7 +23,7 @@ bool range_index::entry::operator<(const entry& other) const {
 }
 
 bool range_index::contains(const value& key) const {
-  return !scan(key, key, [](entity_id) { return false; });
+  return !scan({key, key}, [](entity_id) { return false; });
 }
 
 void range_index::update(entity_id id, const value& old_key, value new_key) {
@@ -40,17 +40,19 @@ void range_index::update(entity_id id, const value& old_key, value new_key) {
   }
 }
 
-bool range_index::scan(const value& low, const value& high, graph::id_visitor visit) const {
-  const int rank = rank_of(low.is_null() ? high.type() : low.type());
+bool range_index::scan(const index_range& range, graph::id_visitor visit) const {
   bool wanted = true;
-  entries_.scan(
-      [&](const entry& e) { return low.is_null() ? rank_of(e.key.type()) < rank : std::is_lt(order(e.key, low)); },
-      [&](const entry& e, no_value) {
-        if (high.is_null() ? rank_of(e.key.type()) != rank : std::is_gt(order(e.key, high))) return false;
-        budget::spend();
-        wanted = visit(e.id);
-        return wanted;
-      });
+  const auto visit_within = [&](const entry& e, no_value) {
+    if (std::is_neq(range.place_of(e.key))) return false;
+    budget::spend();
+    wanted = visit(e.id);
+    return wanted;
+  };
+  if (range.descending) {
+    entries_.scan_backward([&](const entry& e) { return std::is_lteq(range.place_of(e.key)); }, visit_within);
+  } else {
+    entries_.scan([&](const entry& e) { return std::is_lt(range.place_of(e.key)); }, visit_within);
+  }
   return wanted;
 }
 

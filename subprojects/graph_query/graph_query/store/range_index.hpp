@@ -15,7 +15,7 @@ class range_index {
   void update(entity_id id, const value& old_key, value new_key);
 
   /// As `graph::scan_index`.
-  bool scan(const value& low, const value& high, graph::id_visitor visit) const;
+  bool scan(const index_range& range, graph::id_visitor visit) const;
   index_statistics statistics() const { return {static_cast<std::int64_t>(entries_.size()), distinct_keys_}; }
   /// Without the values that it shares with properties.
   std::size_t heap_bytes() const { return heap_bytes_; }

@@ -17,7 +17,7 @@ std::size_t bytes_of_term(const std::string& term) {
 
 value indexed_text(const index_definition& index, const entity_view& entity, token key) {
   const auto* stored = has_indexed_label(index, entity) ? find(*entity.properties, key) : nullptr;
-  return stored ? *stored : value();
+  return stored && stored->is_in(types::string | types::list) ? *stored : value();
 }
 
 }  // namespace
@@ -35,7 +35,8 @@ class text_index::document {
  public:
   document(const index_definition& index, const text_analyzers& analyzers, const value& property) {
     for_each_text(property, [&](const std::string& text) {
-      analyzers.terms(index.analyzer, text, text_analyzers::role::document, [&](std::string_view term) { take(term); });
+      analyzers.terms({index.analyzer, index.like_lucene}, text, text_analyzers::role::document,
+                      [&](std::string_view term) { take(term); });
     });
   }
 

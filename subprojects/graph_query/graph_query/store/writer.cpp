@@ -5,7 +5,9 @@
 
 #include "graph_query/error.hpp"
 #include "graph_query/limits.hpp"
+#include "graph_query/store/embedding.hpp"
 #include "graph_query/store/entities.hpp"
+#include "graph_query/store/index_rules.hpp"
 #include "graph_query/store/text_analyzers.hpp"
 #include "graph_query/values/comparison.hpp"
 #include "graph_query/values/printing.hpp"
@@ -15,14 +17,12 @@ namespace {
 
 /// About what a record takes in memory, with its entries in adjacency and indexes.
 constexpr std::size_t entity_bytes = 256;
+/// A deletion frees about as many pages as it copies.
+constexpr std::size_t deletion_bytes = 32;
 
-void check_name(std::string_view name) {
-  if (name.empty() || name.size() > limits::name_bytes || name.find('\0') != std::string_view::npos)
-    fail(errors::invalid_argument, "A name in the graph has 1 to {} bytes and no NUL character", limits::name_bytes);
-}
-
-void check_storable(const std::string& key, const value& v) {
-  if (v.is_in(types::scalar)) return;
+/// A list of integers and floats is stored as one of floats.
+value storable(const std::string& key, const value& v) {
+  if (v.is_in(types::scalar | types::bytes)) return v;
   if (!v.is(value_type::list))
     fail(errors::invalid_property, "Property `{}` cannot be {}; store a scalar or a list of scalars", key,
          name_of(v.type()));
@@ -35,6 +35,19 @@ void check_storable(const std::string& key, const value& v) {
       fail(errors::invalid_property, "Property `{}` cannot be a list of both {} and {}", key, name_of(items[0].type()),
            name_of(item.type()));
   }
+  if (std::ranges::all_of(items, [&](const value& item) { return item.is(items[0].type()); })) return v;
+  value_list floats;
+  floats.reserve(items.size());
+  for (const auto& item : items) floats.push_back(value::floating(item.as_number()));
+  return value::list(std::move(floats));
+}
+
+void require_new_formats(const graph& g, std::string_view feature) {
+  if (!g.has_new_formats())
+    fail(errors::not_finalized,
+         "{} needs a format that an earlier version cannot read; upgrade all nodes first, then run `wagglectl upgrade "
+         "finalize`",
+         feature);
 }
 
 /// Returns how many were new.
@@ -47,95 +60,29 @@ std::int64_t append_new(std::vector<token>& labels, const std::vector<token>& mo
   return std::ssize(labels) - before;
 }
 
-std::string describe_index(const graph& g, const index_definition& index) {
-  auto text = index.label == no_token ? "node" : g.token_name(index.label);
-  for (const auto label : index.more_labels) text += "|" + g.token_name(label);
-  text += "(";
-  for (const auto key : index.properties) text += g.token_name(key) + (key == index.properties.back() ? ")" : ", ");
-  return text;
-}
-
-std::string generated_name(const graph& g, const index_definition& index) {
-  std::string stem = index.unique ? "constraint" : "index";
-  if (index.kind != index_kind::range) stem = index.kind == index_kind::vector ? "vector" : "fulltext";
-  if (index.label != no_token) stem += "_" + g.token_name(index.label);
-  for (const auto key : index.properties) stem += "_" + g.token_name(key);
-  auto name = stem;
-  for (int number = 2; g.find_index(name); ++number) name = stem + "_" + std::to_string(number);
-  return name;
-}
-
-std::vector<token> labels_of(const index_definition& index) {
-  auto labels = index.more_labels;
-  if (index.label != no_token) labels.push_back(index.label);
-  return labels;
-}
-
-void check_members(const graph& g, const std::vector<token>& members, std::string_view what) {
-  if (members.size() > limits::index_members)
-    fail(errors::invalid_argument, "An index has at most {} labels and as many properties", limits::index_members);
-  if (std::set(members.begin(), members.end()).size() != members.size())
-    fail(errors::invalid_argument, "An index cannot have the same {} twice", what);
-  if (std::ranges::any_of(members, [&](token t) { return t >= g.token_count(); }))
-    fail(errors::invalid_argument, "An index has a {} that the graph does not know", what);
-}
-
-void check_analyzer(const graph& g, const std::string& analyzer) {
-  if (!g.analyzers()) fail(errors::invalid_argument, "This graph has no text analyzers, and so no full-text indexes");
-  const auto names = g.analyzers()->names();
-  if (std::ranges::find(names, analyzer) == names.end())
-    fail(errors::invalid_argument, "Unknown analyzer `{}`; db.index.fulltext.listAvailableAnalyzers() lists them",
-         analyzer);
-}
-
-/// Everything but the name.
-void check_definition(const graph& g, const index_definition& index) {
-  const auto require = [](bool condition, std::string_view message) {
-    if (!condition) fail(errors::invalid_argument, "{}", message);
-  };
-  require(index.kind <= index_kind::fulltext && index.entities <= entity_kind::relationship &&
-              index.similarity <= vector_similarity::euclidean,
-          "An index has an unknown kind, entity type or similarity");
-  require(!index.properties.empty(), "An index needs a property");
-  require(index.label != no_token || (index.kind == index_kind::range && index.entities == entity_kind::node),
-          "An index needs a label or a type");
-  check_members(g, index.properties, "property");
-  check_members(g, labels_of(index), "label");
-  require(!index.unique || index.kind == index_kind::range, "Only a range index can be unique");
-  if (index.kind == index_kind::vector) {
-    require(index.properties.size() == 1, "A vector index has one property");
-    if (index.dimensions == 0 || index.dimensions > limits::vector_dimensions)
-      fail(errors::invalid_argument, "A vector index has 1 to {} dimensions", limits::vector_dimensions);
-  } else {
-    require(index.dimensions == 0 && index.similarity == vector_similarity::cosine,
-            "Only a vector index has dimensions and a similarity");
-  }
-  if (index.kind == index_kind::fulltext) return check_analyzer(g, index.analyzer);
-  require(index.more_labels.empty(), "Only a full-text index can have several labels or types");
-  require(index.analyzer.empty(), "Only a full-text index has an analyzer");
-}
-
-bool have_same_schema(const index_definition& a, const index_definition& b) {
-  if (a.kind != b.kind || a.entities != b.entities) return false;
-  if (a.kind != index_kind::fulltext) return a.label == b.label && a.properties == b.properties;
-  return std::ranges::is_permutation(labels_of(a), labels_of(b)) &&
-         std::ranges::is_permutation(a.properties, b.properties);
-}
-
 }  // namespace
 
-void check_index(const graph& g, const index_definition& index) {
-  check_name(index.name);
-  check_definition(g, index);
+std::vector<entity_id> graph_writer::touched_ids::sorted() const {
+  std::vector<entity_id> ids;
+  older.scan([&](entity_id id) {
+    ids.push_back(id);
+    return true;
+  });
+  for (auto id = first_new; id < end_of_new; ++id) ids.push_back(id);
+  return ids;
 }
 
-std::vector<entity_id> graph_writer::touched_ids::take_sorted() {
-  std::vector<entity_id> sorted(older.begin(), older.end());
-  std::sort(sorted.begin(), sorted.end());
-  for (; first_new < end_of_new; ++first_new) sorted.push_back(first_new);
-  if (!older.empty()) older = {};
-  some_reported = some_reported || !sorted.empty();
-  return sorted;
+void graph_writer::touched_ids::clear() {
+  some_reported = some_reported || older.size() > 0 || first_new < end_of_new;
+  older = {};
+  first_new = end_of_new;
+}
+
+graph_writer::~graph_writer() {
+  const auto& [nodes, relationships] = touched_;
+  if (nodes.first_new < nodes.end_of_new) graph_.return_ids(entity_kind::node, nodes.first_new, nodes.end_of_new);
+  if (relationships.first_new < relationships.end_of_new)
+    graph_.return_ids(entity_kind::relationship, relationships.first_new, relationships.end_of_new);
 }
 
 token graph_writer::intern(std::string_view name) {
@@ -148,6 +95,12 @@ token graph_writer::intern(std::string_view name) {
 
 template <class Record>
 void graph_writer::put(entity_id id, Record record) {
+  for (auto& p : record.properties) {
+    if (!can_be_embedding(p.content) || !graph_.has_new_formats()) continue;
+    p.content = as_embedding(p.content);
+    memory_.add(p.content.as_embedding().shape.bytes());
+    embedding_bytes_ += p.content.as_embedding().shape.bytes();
+  }
   // One text that many entities share has postings for each of them.
   const auto before = graph_.index_bytes();
   graph_.put(id, std::move(record));
@@ -157,27 +110,33 @@ void graph_writer::put(entity_id id, Record record) {
 entity_id graph_writer::new_id(entity_kind kind) {
   memory_.add(entity_bytes);
   auto& ids = touched_.at(static_cast<std::size_t>(kind));
-  const auto id = graph_.next_id(kind);
+  const auto id = graph_.take_id(kind);
   // Somebody else may have taken ids in between.
   if (id != ids.end_of_new) {
-    for (; ids.first_new < ids.end_of_new; ++ids.first_new) ids.older.insert(ids.first_new);
+    for (; ids.first_new < ids.end_of_new; ++ids.first_new) ids.older.set(ids.first_new, true);
     ids.first_new = id;
   }
   ids.end_of_new = id + 1;
   return id;
 }
 
-void graph_writer::touch(entity_kind kind, entity_id id) {
+void graph_writer::touch(entity_kind kind, entity_id id, std::size_t bytes) {
+  if (id < 0) fail(errors::wrong_type, "A virtual node or relationship cannot be changed");
   auto& ids = touched_.at(static_cast<std::size_t>(kind));
   if (id >= ids.end_of_new)
-    for (; ids.first_new < ids.end_of_new; ++ids.first_new) ids.older.insert(ids.first_new);
-  if ((id < ids.first_new || id >= ids.end_of_new) && ids.older.insert(id).second) memory_.add(entity_bytes);
+    for (; ids.first_new < ids.end_of_new; ++ids.first_new) ids.older.set(ids.first_new, true);
+  if ((id >= ids.first_new && id < ids.end_of_new) || ids.older.contains(id)) return;
+  ids.older.set(id, true);
+  memory_.add(bytes);
 }
 
 bool graph_writer::visit_touched(entity_kind kind, function_ref<void(entity_id)> visit) const {
   const auto& ids = touched_.at(static_cast<std::size_t>(kind));
   if (ids.some_reported) return false;
-  for (const auto id : ids.older) visit(id);
+  ids.older.scan([&](entity_id id) {
+    visit(id);
+    return true;
+  });
   for (auto id = ids.first_new; id < ids.end_of_new; ++id) visit(id);
   return true;
 }
@@ -192,12 +151,14 @@ void graph_writer::assign(property_list& list, token key, const value& content) 
     list.erase(at, at + 1);
     return;
   }
-  if (!content.is_in(types::scalar)) check_storable(graph_.token_name(key), content);
+  if (const auto items = items_or_itself(content); !items.empty() && items[0].is_in(types::point | types::bytes))
+    require_new_formats(graph_, "A point or a byte array");
+  auto stored = content.is_in(types::scalar) ? content : storable(graph_.token_name(key), content);
   if (present) {
-    at->content = content;
+    at->content = std::move(stored);
   } else {
     memory_.add(sizeof(property));
-    list.insert(at, {key, content});
+    list.insert(at, {key, std::move(stored)});
   }
 }
 
@@ -219,6 +180,21 @@ value graph_writer::create_relationship(token type, const value& start, const va
   return insert_relationship(type, start, end, std::move(list));
 }
 
+property_list graph_writer::uncounted(const value_map& properties) {
+  property_list list;
+  for (const auto& [key, content] : properties) list.push_back({intern(key), content});
+  return list;
+}
+
+value graph_writer::show_node(token label, const value_map& properties) {
+  return value::node(graph_.add_virtual(node_record{{label}, uncounted(properties)}));
+}
+
+value graph_writer::show_relationship(token type, const value& start, const value& end, const value_map& properties) {
+  return value::relationship(graph_.add_virtual(relationship_record{type, start.id(), end.id(), uncounted(properties)}),
+                             type);
+}
+
 value graph_writer::insert_node(const std::vector<token>& labels, property_list properties) {
   node_record record{{}, std::move(properties)};
   counters_.labels_added += append_new(record.labels, labels);
@@ -233,8 +209,10 @@ value graph_writer::insert_relationship(token type, const value& start, const va
   for (const auto* node : {&start, &end}) {
     if (!node->is(value_type::node))
       fail(errors::wrong_type, "A relationship needs a node at each end, but got {}", name_of(node->type()));
-    existing(graph_, *node);
+    if (!graph_.has_node(node->id())) existing(graph_, *node);
   }
+  // An embedding belongs to one entity.
+  for (auto& p : properties) p.content = readable(p.content);
   const auto id = new_id(entity_kind::relationship);
   put(id, relationship_record{type, start.id(), end.id(), std::move(properties)});
   ++counters_.relationships_created;
@@ -243,7 +221,7 @@ value graph_writer::insert_relationship(token type, const value& start, const va
 
 void graph_writer::set_properties(const value& entity, const value_map& properties, bool replace) {
   budget::spend(existing(graph_, entity).properties->size());
-  touch(kind_of(entity), entity.id());
+  touch(kind_of(entity), entity.id(), entity_bytes);
   const auto update = [&](auto record) {
     const auto is_absent = [&](const property& p) { return !find(properties, graph_.token_name(p.key)); };
     auto& list = record.properties;
@@ -267,7 +245,7 @@ void graph_writer::add_labels(const value& node, const std::vector<token>& label
   if (added == 0) return;
   counters_.labels_added += added;
   memory_.add(static_cast<std::size_t>(added) * sizeof(property));
-  touch(entity_kind::node, node.id());
+  touch(entity_kind::node, node.id(), entity_bytes);
   put(node.id(), std::move(record));
 }
 
@@ -279,7 +257,7 @@ void graph_writer::remove_labels(const value& node, const std::vector<token>& la
   const auto removed = std::erase_if(record.labels, [&](token label) { return unwanted.contains(label); });
   if (removed == 0) return;
   counters_.labels_removed += static_cast<std::int64_t>(removed);
-  touch(entity_kind::node, node.id());
+  touch(entity_kind::node, node.id(), entity_bytes);
   put(node.id(), std::move(record));
 }
 
@@ -288,41 +266,37 @@ void graph_writer::erase(const value& entity, bool detach) {
   if (detach && kind == entity_kind::node) {
     value_list attached;
     graph_.expand(entity.id(), direction::both, {}, [&](const edge& e) {
-      touch(entity_kind::relationship, e.relationship);
+      touch(entity_kind::relationship, e.relationship, deletion_bytes);
       attached.push_back(value::relationship(e.relationship, e.type));
       return true;
     });
     for (const auto& relationship : attached) erase(relationship, false);
   }
   if (!graph_.view(kind, entity.id()).properties) return;
-  touch(kind, entity.id());
+  touch(kind, entity.id(), deletion_bytes);
   graph_.erase(kind, entity.id());
   ++(kind == entity_kind::node ? counters_.nodes_deleted : counters_.relationships_deleted);
 }
 
 void graph_writer::create_index(index_definition index, bool unless_exists) {
-  if (index.kind == index_kind::fulltext && index.analyzer.empty() && graph_.analyzers())
-    index.analyzer = graph_.analyzers()->default_name();
-  check_definition(graph_, index);
-  const auto others = graph_.indexes();
-  for (const auto* other : others) {
-    budget::spend(1 + other->properties.size() * other->properties.size() / 64);
-    if (!have_same_schema(*other, index) && other->name != index.name) continue;
-    // A plain index does not do the work of a constraint, so that request is not silently dropped.
-    if (unless_exists && (other->unique || !index.unique)) return;
-    fail(errors::schema_conflict, "{} `{}` on {} exists already", other->unique ? "Constraint" : "Index", other->name,
-         describe_index(graph_, *other));
+  if (const auto* analyzers = graph_.analyzers(); analyzers && index.kind == index_kind::fulltext) {
+    if (index.analyzer.empty()) index.analyzer = analyzers->default_name();
+    index.like_lucene = graph_.has_new_formats();
   }
-  if (others.size() >= limits::indexes)
+  graph_.depend_on_schema();
+  check_definition(graph_, index);
+  if (!is_new_index(graph_, index, unless_exists)) return;
+  if (index.kind > index_kind::fulltext || (index.kind == index_kind::vector && index.dimensions == 0) ||
+      index.hnsw_m != 0 || index.hnsw_ef_construction != 0)
+    require_new_formats(graph_, "This index");
+  if (graph_.indexes().size() >= limits::indexes)
     fail(errors::too_many_indexes, "A graph has at most {} indexes and constraints", limits::indexes);
   if (index.name.empty()) index.name = generated_name(graph_, index);
   check_name(index.name);
   graph_.add_index(index);
   indexes_changed_ = true;
   ++(index.unique ? counters_.constraints_added : counters_.indexes_added);
-  if (!index.unique) return;
-  const auto counts = graph_.statistics(index.name);
-  if (counts.entries == counts.distinct_keys) return;
+  if (!index.unique || !graph_.has_duplicates(index.name)) return;
   graph_.scan_indexed(index, [&](entity_id id) {
     check_unique(index, id);
     return true;
@@ -330,6 +304,7 @@ void graph_writer::create_index(index_definition index, bool unless_exists) {
 }
 
 void graph_writer::drop_index(const std::string& name, bool constraint, bool if_exists) {
+  graph_.depend_on_schema();
   const auto* index = graph_.find_index(name);
   if (index && index->unique && !constraint)
     fail(errors::owned_index, "Index `{}` belongs to a constraint; use DROP CONSTRAINT", name);
@@ -344,35 +319,43 @@ void graph_writer::drop_index(const std::string& name, bool constraint, bool if_
 
 void graph_writer::check_unique(const index_definition& index, entity_id id) const {
   const auto key = index_key(index, graph_.view(index.entities, id));
-  if (key.is_null() || graph_.scan_index(index.name, key, key, [&](entity_id other) { return other == id; })) return;
-  fail(errors::not_unique, "Constraint `{}` allows only one {} with {}", index.name, describe_index(graph_, index),
-       literal_text(key));
+  if (key.is_null()) return;
+  graph_.seek_key(index.name, key, [&](entity_id other) {
+    if (other != id) refuse_duplicate(graph_, index, other, key);
+    return true;
+  });
 }
 
 std::function<void()> graph_writer::savepoint() {
   return [this, restore_graph = graph_.savepoint(), counters = counters_] {
     restore_graph();
     counters_ = counters;
-    for (auto& ids : touched_) ids.take_sorted();
+    for (auto& ids : touched_) ids.clear();
+    embedding_bytes_ = 0;
     indexes_changed_ = false;
     memory_.clear();
   };
 }
 
-graph_changes graph_writer::finish() {
-  graph_changes changes{touched_[0].take_sorted(), touched_[1].take_sorted(), std::exchange(indexes_changed_, false)};
-  if (changes.empty()) return changes;
+void check_deleted_nodes(const graph& g, const graph_changes& changes) {
   for (const auto id : changes.nodes)
-    if (!graph_.node(id) && !graph_.expand(id, direction::both, {}, [](const edge&) { return false; }))
+    if (!g.has_node(id) && !g.expand(id, direction::both, {}, [](const edge&) { return false; }))
       fail(errors::connected_node, "Node {} still has relationships; delete them too, or use DETACH DELETE", id);
+}
+
+graph_changes graph_writer::finish(bool ends_transaction) {
+  graph_changes changes{touched_[0].sorted(), touched_[1].sorted(), std::exchange(indexes_changed_, false),
+                        std::exchange(embedding_bytes_, 0)};
+  if (changes.empty()) return changes;
+  if (ends_transaction) check_deleted_nodes(graph_, changes);
   for (const auto* index : graph_.indexes()) {
-    if (!index->unique) continue;
-    if (const auto counts = graph_.statistics(index->name); counts.entries == counts.distinct_keys) continue;
+    if (!index->unique || !graph_.has_duplicates(index->name)) continue;
     for (const auto id : index->entities == entity_kind::node ? changes.nodes : changes.relationships) {
       budget::spend();
       check_unique(*index, id);
     }
   }
+  for (auto& ids : touched_) ids.clear();
   memory_.clear();
   return changes;
 }

@@ -5,11 +5,11 @@
 #include <cstdint>
 #include <functional>
 #include <string>
-#include <unordered_set>
 #include <vector>
 
 #include "graph_query/budget.hpp"
 #include "graph_query/store/graph.hpp"
+#include "graph_query/store/id_bitmap.hpp"
 
 namespace waggle::graph_query {
 
@@ -27,24 +27,34 @@ struct graph_changes {
   /// Ascending.
   std::vector<entity_id> nodes, relationships;
   bool indexes = false;
+  /// The numbers of new embeddings, which are in memory until they are stored.
+  std::size_t embedding_bytes = 0;
 
   bool empty() const { return nodes.empty() && relationships.empty() && !indexes; }
 };
 
-/// Fails unless the graph could have this index, whatever other indexes it has.
-void check_index(const graph& g, const index_definition& index);
+/// Fails if one of the nodes is deleted, and still has relationships.
+void check_deleted_nodes(const graph& g, const graph_changes& changes);
 
 class graph_writer {
  public:
   explicit graph_writer(graph& g) : graph_(g) {}
+  /// Changes that were not finished are taken to be discarded with the graph.
+  ~graph_writer();
+  graph_writer(const graph_writer&) = delete;
+  graph_writer& operator=(const graph_writer&) = delete;
 
   /// Fails for a name that cannot be stored.
   token intern(std::string_view name);
 
-  /// Null properties are left out.
+  /// Null properties are left out. A long list of floats becomes an embedding whenever its entity is written.
   value create_node(const std::vector<token>& labels, const value_map& properties);
   value create_relationship(token type, const value& start, const value& end, const value_map& properties);
-  /// The same in two steps, for a caller that has the tokens of its keys. A null removes the property from the list.
+  /// As `graph::add_virtual`. It is no change, so a statement that only reads may do it.
+  value show_node(token label, const value_map& properties);
+  value show_relationship(token type, const value& start, const value& end, const value_map& properties);
+  /// `create_node` and `create_relationship` in two steps, for a caller that has the tokens of its keys. A null removes
+  /// the property from the list.
   void assign(property_list& list, token key, const value& content);
   value insert_node(const std::vector<token>& labels, property_list properties);
   value insert_relationship(token type, const value& start, const value& end, property_list properties);
@@ -59,8 +69,8 @@ class graph_writer {
   void create_index(index_definition index, bool unless_exists);
   void drop_index(const std::string& name, bool constraint, bool if_exists);
 
-  /// Ends a transaction: checks that no deleted node has relationships and that no constraint is violated.
-  graph_changes finish();
+  /// Checks the constraints, and at the end of a transaction the deleted nodes.
+  graph_changes finish(bool ends_transaction = true);
   /// At the start of a transaction. Returns what takes the graph and the counters back to it.
   std::function<void()> savepoint();
   const update_counters& counters() const { return counters_; }
@@ -72,23 +82,26 @@ class graph_writer {
   struct touched_ids {
     entity_id first_new = 0;
     entity_id end_of_new = 0;
-    std::unordered_set<entity_id> older;
+    id_bitmap older;
     bool some_reported = false;
 
-    std::vector<entity_id> take_sorted();
+    std::vector<entity_id> sorted() const;
+    void clear();
   };
 
   template <class Record>
   void put(entity_id id, Record record);
   entity_id new_id(entity_kind kind);
-  void touch(entity_kind kind, entity_id id);
+  void touch(entity_kind kind, entity_id id, std::size_t bytes);
   void apply(property_list& list, const value_map& properties);
+  property_list uncounted(const value_map& properties);
   void check_unique(const index_definition& index, entity_id id) const;
 
   graph& graph_;
   update_counters counters_;
   std::array<touched_ids, 2> touched_;
   bool indexes_changed_ = false;
+  std::size_t embedding_bytes_ = 0;
   reservation memory_;
 };
 

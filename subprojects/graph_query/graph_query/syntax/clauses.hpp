@@ -9,49 +9,11 @@
 
 #include "graph_query/store/graph.hpp"
 #include "graph_query/syntax/expression.hpp"
+#include "graph_query/syntax/patterns.hpp"
 
 namespace waggle::graph_query {
 
 struct procedure;
-
-/// A variable where it is declared or named. The name is empty for an anonymous one.
-struct identifier {
-  std::string name;
-  offset at = 0;
-
-  slot variable = no_slot;
-  /// It had a value before this place.
-  bool was_bound = false;
-};
-
-struct node_pattern {
-  identifier id;
-  /// Each may be null. `labels` is the test of a `has_labels`.
-  expression_ptr labels, properties, where;
-};
-
-inline constexpr std::size_t unbounded = SIZE_MAX;
-
-struct relationship_pattern : node_pattern {
-  direction way = direction::both;
-  /// Its variable is then a list.
-  bool variable_length = false;
-  std::size_t min_length = 1;
-  std::size_t max_length = 1;
-
-  /// The types that it matches, if `labels` only lists alternatives.
-  std::vector<symbol> types;
-};
-
-enum class path_selector : std::uint8_t { every, shortest, all_shortest };
-
-struct path_pattern {
-  identifier id;
-  path_selector selector = path_selector::every;
-  std::vector<node_pattern> nodes;
-  /// The relationship at index i joins the nodes i and i + 1.
-  std::vector<relationship_pattern> relationships;
-};
 
 struct match_clause {
   bool optional = false;
@@ -137,7 +99,7 @@ struct yield_item {
   std::size_t field_index = 0;
 };
 
-/// SHOW INDEXES and SHOW CONSTRAINTS are calls too.
+/// SHOW is a call too.
 struct call_clause {
   std::string name;
   /// Without them, the arguments are the parameters of the same names.
@@ -146,6 +108,7 @@ struct call_clause {
   bool yields_all = false;
   std::vector<yield_item> yields;
   expression_ptr where;
+  bool optional = false;
 
   const procedure* callee = nullptr;
 };
@@ -162,6 +125,8 @@ struct subquery_clause {
   /// Not null for IN TRANSACTIONS.
   expression_ptr batch_rows;
   after_failure on_error = after_failure::fail;
+  /// Of REPORT STATUS.
+  identifier status;
 };
 
 /// Creates or drops an index or a uniqueness constraint.
@@ -179,10 +144,12 @@ struct schema_clause {
   expression_ptr options;
 };
 
+struct finish_clause {};
+
 struct clause {
   offset at = 0;
   std::variant<match_clause, unwind_clause, projection_clause, create_clause, set_clause, merge_clause, delete_clause,
-               foreach_clause, call_clause, subquery_clause, schema_clause>
+               foreach_clause, call_clause, subquery_clause, schema_clause, finish_clause>
       body;
 
   /// The variables that have values before it, and those that it adds.
@@ -208,6 +175,7 @@ struct query {
 
 struct syntax_tree {
   bool explain = false;
+  bool profile = false;
   query root;
   std::uint32_t symbol_count = 0;
 };

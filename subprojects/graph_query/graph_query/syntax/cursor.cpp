@@ -20,10 +20,8 @@ std::string_view take_word(std::string_view& words) {
 std::string_view hint_at(const cursor& in) {
   if (in.sees("NOT") && in.sees("IN", 1)) return "; write NOT x IN list";
   if (in.sees("GROUP")) return "; the columns without aggregates are the grouping keys";
-  if (in.sees("|") && in.sees("|", 1)) return "; + joins strings and lists";
   if (in.sees("LOAD")) return "; LOAD CSV is not supported, so UNWIND a parameter";
-  if (in.sees("PROFILE")) return "; PROFILE is not supported, but EXPLAIN is";
-  if (in.sees("USING")) return "; planner hints are not supported";
+  if (in.sees("DATABASE")) return "; a tenant has one database, and cannot create or drop any";
   return {};
 }
 

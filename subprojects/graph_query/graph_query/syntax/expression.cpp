@@ -6,6 +6,7 @@
 #include "graph_query/budget.hpp"
 #include "graph_query/limits.hpp"
 #include "graph_query/values/printing.hpp"
+#include "graph_query/values/type_spec.hpp"
 #include "graph_query/values/unicode.hpp"
 
 namespace waggle::graph_query {
@@ -49,6 +50,7 @@ class expression_printer {
       case negation: return format(e, "-@");
       case unary_plus: return format(e, "+@");
       case add: return format(e, "@ + @");
+      case concatenate: return format(e, "@ || @");
       case subtract: return format(e, "@ - @");
       case multiply: return format(e, "@ * @");
       case divide: return format(e, "@ / @");
@@ -62,6 +64,9 @@ class expression_printer {
       case in: return format(e, "@ IN @");
       case is_null: return format(e, "@ IS NULL");
       case is_not_null: return format(e, "@ IS NOT NULL");
+      case has_type: return format(e, "@ IS :: ", e.tested_type->text());
+      case case_test: return format(e, "#");
+      case case_subject: return;
       case logical_not: return joined(e, in_labels ? "!" : "NOT ", in_labels);
       case logical_and: return joined(e, in_labels ? "&" : " AND ", in_labels);
       case logical_or: return joined(e, in_labels ? "|" : " OR ", in_labels);

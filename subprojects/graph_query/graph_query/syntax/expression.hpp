@@ -14,6 +14,7 @@ namespace waggle::graph_query {
 struct query;
 struct function;
 struct plan_operator;
+struct type_spec;
 
 /// A variable's place in the row. Each declaration has its own.
 using slot = std::uint32_t;
@@ -46,6 +47,7 @@ enum class expression_kind : std::uint8_t {
   negation,
   unary_plus,
   add,
+  concatenate,
   subtract,
   multiply,
   divide,
@@ -60,12 +62,18 @@ enum class expression_kind : std::uint8_t {
   in,
   is_null,
   is_not_null,
+  /// subject; the type is `tested_type`
+  has_type,
   logical_not,
   logical_and,
   logical_or,
   logical_xor,
   /// optional subject, optional default, then pairs of condition and result
   case_of,
+  /// a condition, where a CASE with a subject has more than a value after WHEN
+  case_test,
+  /// Inside that condition. The CASE keeps its subject in `variable`.
+  case_subject,
   /// the arguments of the function `name`
   call,
   /// the arguments, which are evaluated until one is not null
@@ -128,6 +136,7 @@ struct expression {
   std::vector<std::string> keys;
   std::vector<comparator> comparators;
   std::shared_ptr<query> subquery;
+  std::shared_ptr<const type_spec> tested_type;
 
   // The binder sets these.
   /// Also the slot of a list's element, and the number of a parameter.
@@ -140,7 +149,7 @@ struct expression {
   /// The variables that a subquery reads from outside.
   std::vector<slot> captured;
 
-  /// The planner sets this for a subquery.
+  /// The planner sets this for a subquery. For a COUNT that reads a degree, it also sets `variable` to its place.
   std::shared_ptr<const plan_operator> plan;
 
   const expression& operand(std::size_t i) const { return *operands[i]; }

@@ -107,7 +107,7 @@ expression_ptr parse_braced_subquery(cursor& in, expression_kind kind) {
   return parse_subquery(in, kind, [&](offset at) {
     in.take();
     in.expect("{");
-    const bool is_pattern = in.sees("(") || in.sees("=", 1);
+    const bool is_pattern = in.sees("(") || in.sees("=", 1) || sees_selector(in);
     auto q = is_pattern ? query_of(at, parse_match_body(in)) : parse_query(in);
     in.expect("}");
     return q;
@@ -175,7 +175,7 @@ expression_ptr parse_case(cursor& in) {
   std::vector<expression_ptr> operands{in.sees("WHEN") ? nullptr : parse_expression(in), nullptr};
   do {
     in.expect("WHEN");
-    operands.push_back(parse_expression(in));
+    operands.push_back(operands[0] ? parse_case_test(in) : parse_expression(in));
     in.expect("THEN");
     operands.push_back(parse_expression(in));
   } while (in.sees("WHEN"));
@@ -190,6 +190,31 @@ bool sees_call(const cursor& in) {
   return in.sees("(", i);
 }
 
+/// `trim([[LEADING | TRAILING | BOTH] [characters] FROM] text)`, after the parenthesis.
+expression_ptr parse_trim(cursor& in, offset at) {
+  bool has_from = false;
+  for (std::size_t i = 1; !has_from && !in.sees(")", i) && in.peek(i).kind != lexeme_kind::end;
+       i += 1 + in.peek(i).closes_after)
+    has_from = in.sees("FROM", i) && !in.sees(".", i - 1) && !in.sees(")", i + 1);
+  has_from = has_from || (in.sees("FROM") && (in.sees_name(1) || in.peek(1).kind == lexeme_kind::string));
+  if (!has_from) return make_call("trim", at, parse_expressions_until(in, ")"));
+  const auto* name = in.accept("LEADING") ? "ltrim" : in.accept("TRAILING") ? "rtrim" : "btrim";
+  in.accept("BOTH");
+  const auto characters = in.sees("FROM") ? nullptr : parse_expression(in);
+  in.expect("FROM");
+  std::vector arguments{parse_expression(in)};
+  in.expect(")");
+  if (characters) arguments.push_back(characters);
+  return make_call(name, at, std::move(arguments));
+}
+
+expression_ptr parse_normalize(cursor& in, offset at) {
+  std::vector arguments{parse_expression(in)};
+  if (in.accept(",") && !arguments.emplace_back(accept_normal_form(in))) in.unexpected("NFC, NFD, NFKC or NFKD");
+  in.expect(")");
+  return make_call("normalize", at, std::move(arguments));
+}
+
 expression_ptr parse_call(cursor& in) {
   const auto at = in.here();
   if (in.accept("count ( * )")) {
@@ -197,11 +222,15 @@ expression_ptr parse_call(cursor& in) {
     e->name.text = "count";
     return e;
   }
+  if (in.accept("trim (")) return parse_trim(in, at);
+  if (in.accept("normalize (")) return parse_normalize(in, at);
   auto name = in.take_dotted_name("a function");
   in.expect("(");
   const bool distinct = in.accept("DISTINCT");
-  auto e = make_expression(expression_kind::call, at, parse_expressions_until(in, ")"));
-  e->name.text = std::move(name);
+  // ALL is the opposite of DISTINCT, unless it is a variable or the quantifier.
+  const bool operand_follows = in.peek(1).kind != lexeme_kind::sign || in.sees("$", 1);
+  if (!distinct && in.sees("ALL") && operand_follows && !in.sees("IS", 1) && !in.sees("IN", 1)) in.take();
+  auto e = make_call(std::move(name), at, parse_expressions_until(in, ")"));
   e->distinct = distinct;
   return e;
 }
@@ -242,6 +271,19 @@ expression_ptr make_literal(value constant, offset at) {
   auto e = make_expression(expression_kind::literal, at);
   e->constant = std::move(constant);
   return e;
+}
+
+expression_ptr make_call(std::string name, offset at, std::vector<expression_ptr> arguments) {
+  auto e = make_expression(expression_kind::call, at, std::move(arguments));
+  e->name.text = std::move(name);
+  return e;
+}
+
+expression_ptr accept_normal_form(cursor& in) {
+  const auto at = in.here();
+  for (const auto* form : {"NFC", "NFD", "NFKC", "NFKD"})
+    if (in.accept(form)) return make_literal(value::string(form), at);
+  return nullptr;
 }
 
 expression_ptr make_variable(const identifier& id) {

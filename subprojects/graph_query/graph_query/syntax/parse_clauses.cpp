@@ -61,8 +61,14 @@ bool names_property(const expression& e) {
   return e.kind == expression_kind::property || e.kind == expression_kind::subscript;
 }
 
+expression_ptr parse_changed(cursor& in) {
+  auto target = parse_postfix(in);
+  const auto at = in.here();
+  return in.sees("IS") ? make_expression(expression_kind::has_labels, at, {target, parse_labels(in)}) : target;
+}
+
 set_item parse_set_item(cursor& in) {
-  const auto target = parse_postfix(in);
+  const auto target = parse_changed(in);
   if (target->kind == expression_kind::has_labels)
     return {set_kind::add_labels, target->operands[0], nullptr, target->operands[1]};
   if (names_property(*target)) {
@@ -77,7 +83,7 @@ set_item parse_set_item(cursor& in) {
 }
 
 set_item parse_remove_item(cursor& in) {
-  const auto target = parse_postfix(in);
+  const auto target = parse_changed(in);
   if (names_property(*target)) return {set_kind::property, target->operands[0], target, make_literal({}, target->at)};
   if (target->kind != expression_kind::has_labels)
     fail_at(target->at, errors::unexpected_syntax,
@@ -126,8 +132,8 @@ void parse_yield(cursor& in, call_clause& call) {
   if (!call.yields_all) call.yields = parse_separated(in, parse_yield_item);
 }
 
-call_clause parse_procedure_call(cursor& in) {
-  call_clause call{in.take_dotted_name("a procedure or '{'")};
+call_clause parse_procedure_call(cursor& in, bool optional) {
+  call_clause call{.name = in.take_dotted_name("a procedure or '{'"), .optional = optional};
   call.has_parentheses = in.accept("(");
   if (call.has_parentheses) call.arguments = parse_expressions_until(in, ")");
   if (!in.accept("YIELD")) return call;
@@ -139,16 +145,28 @@ call_clause parse_procedure_call(cursor& in) {
 }
 
 call_clause parse_show(cursor& in) {
-  const auto at = in.here();
-  const auto kind = in.accept("ALL") ? std::nullopt : parse_index_kind(in);
-  const bool indexes = in.accept("INDEXES") || in.accept("INDEX");
-  if (!indexes && (kind || (!in.accept("CONSTRAINTS") && !in.accept("CONSTRAINT"))))
-    in.unexpected(kind ? "INDEXES" : "INDEXES or CONSTRAINTS");
-  call_clause call{indexes ? "db.indexes" : "db.constraints", true, {}, true};
-  if (kind) call.arguments.push_back(make_literal(value::string(std::string(name_of(*kind))), at));
+  auto call = parse_shown(in);
   if (in.accept("YIELD")) parse_yield(in, call);
   call.where = parse_after(in, "WHERE");
   return call;
+}
+
+bool accept_batch_option(cursor& in, subquery_clause& call) {
+  if (!call.batch_rows && in.accept("OF")) {
+    call.batch_rows = parse_expression(in);
+    if (!in.accept("ROW")) in.expect("ROWS");
+  } else if (call.status.name.empty() && in.accept("REPORT STATUS AS")) {
+    call.status = in.take_variable();
+  } else if (in.accept("ON ERROR CONTINUE")) {
+    call.on_error = after_failure::next_batch;
+  } else if (in.accept("ON ERROR BREAK")) {
+    call.on_error = after_failure::skip_the_rest;
+  } else if (!in.accept("ON ERROR")) {
+    return false;
+  } else if (!in.accept("FAIL")) {
+    in.unexpected("CONTINUE, BREAK or FAIL");
+  }
+  return true;
 }
 
 subquery_clause parse_subquery_call(cursor& in, bool optional) {
@@ -166,15 +184,15 @@ subquery_clause parse_subquery_call(cursor& in, bool optional) {
   in.expect("}");
   const auto at = in.here();
   if (!in.accept("IN")) return call;
+  // Concurrent batches may run in any order, so one after the other serves them.
+  if (!in.sees("TRANSACTIONS") && !in.sees("CONCURRENT")) {
+    in.accept("-");
+    if (in.sees("$") || in.peek().kind == lexeme_kind::number) parse_atom(in);
+    if (!in.sees("CONCURRENT")) in.unexpected("TRANSACTIONS");
+  }
+  in.accept("CONCURRENT");
   in.expect("TRANSACTIONS");
-  call.batch_rows = parse_after(in, "OF");
-  if (call.batch_rows && !in.accept("ROW")) in.expect("ROWS");
-  if (in.accept("ON ERROR CONTINUE")) {
-    call.on_error = after_failure::next_batch;
-  } else if (in.accept("ON ERROR BREAK")) {
-    call.on_error = after_failure::skip_the_rest;
-  } else if (in.accept("ON ERROR") && !in.accept("FAIL")) {
-    in.unexpected("CONTINUE, BREAK or FAIL");
+  while (accept_batch_option(in, call)) {
   }
   if (!call.batch_rows) call.batch_rows = make_literal(value::integer(default_batch_rows), at);
   return call;
@@ -195,7 +213,8 @@ std::optional<clause> parse_clause(cursor& in) {
   if (in.sees("ORDER") || in.sees("SKIP") || in.sees("OFFSET") || in.sees("LIMIT"))
     return found(parse_order_and_slice(in, {.star = true}));
   if (in.accept("UNWIND")) return found(parse_unwind(in));
-  if (in.accept("CREATE")) return found(create_clause{parse_separated(in, parse_path)});
+  if (in.accept("FINISH")) return found(finish_clause{});
+  if (in.accept("CREATE") || in.accept("INSERT")) return found(create_clause{parse_separated(in, parse_path)});
   if (in.accept("MERGE")) return found(parse_merge(in));
   if (in.accept("SET")) return found(set_clause{parse_separated(in, parse_set_item)});
   if (in.accept("REMOVE")) return found(set_clause{parse_separated(in, parse_remove_item)});
@@ -204,10 +223,10 @@ std::optional<clause> parse_clause(cursor& in) {
   if (in.accept("DETACH DELETE")) return found(delete_clause{true, parse_separated(in, parse_expression)});
   if (in.accept("FOREACH")) return found(parse_foreach(in));
   if (in.accept("SHOW")) return found(parse_show(in));
+  const bool optional = in.accept("OPTIONAL");
   if (in.accept("CALL"))
-    return in.sees_name() ? found(parse_procedure_call(in)) : found(parse_subquery_call(in, false));
-  if (!in.accept("OPTIONAL")) return std::nullopt;
-  if (in.accept("CALL")) return found(parse_subquery_call(in, true));
+    return in.sees_name() ? found(parse_procedure_call(in, optional)) : found(parse_subquery_call(in, optional));
+  if (!optional) return std::nullopt;
   in.expect("MATCH");
   return found(parse_match(in, true));
 }
@@ -224,6 +243,7 @@ void complete_show(single_query& part) {
 
 single_query parse_single_query(cursor& in) {
   single_query part;
+  parse_use(in);
   const bool is_show = in.sees("SHOW");
   // Scripts have thousands of CREATE clauses in a row. Those that cannot read the graph are one clause.
   bool can_extend = false;
@@ -248,6 +268,7 @@ single_query parse_single_query(cursor& in) {
 
 match_clause parse_match_body(cursor& in) {
   match_clause match{false, parse_separated(in, parse_path)};
+  parse_hints(in);
   match.where = parse_after(in, "WHERE");
   return match;
 }
@@ -274,9 +295,8 @@ syntax_tree parse_statement(std::string_view text) {
             limits::statement_bytes);
   cursor in(text);
   syntax_tree tree;
-  tree.explain = in.accept("EXPLAIN");
-  if (in.accept("CYPHER") && !in.accept("5")) in.unexpected("5, the only version of the language here");
-  tree.explain = tree.explain || in.accept("EXPLAIN");
+  parse_prefixes(in, tree);
+  parse_use(in);
   if (sees_schema_command(in)) {
     const auto at = in.here();
     tree.root.parts.emplace_back().clauses.push_back({at, parse_schema_command(in)});

@@ -67,25 +67,44 @@ expression_ptr parse_product(cursor& in) {
 }
 
 expression_ptr parse_sum(cursor& in) {
-  return parse_left_associative(in, parse_product, {{"+", expression_kind::add}, {"-", expression_kind::subtract}});
+  return parse_left_associative(
+      in, parse_product,
+      {{"+", expression_kind::add}, {"-", expression_kind::subtract}, {"| |", expression_kind::concatenate}});
+}
+
+/// What follows IS or IS NOT.
+expression_ptr parse_test_after_is(cursor& in, expression_ptr subject, offset at) {
+  if (in.accept(": :") || in.accept("TYPED")) return parse_type_test(in, std::move(subject), at);
+  auto form = accept_normal_form(in);
+  if (!in.accept("NORMALIZED")) in.unexpected("NULL, ::, NORMALIZED or a label");
+  return make_call("is normalized", at, {std::move(subject), form ? form : make_literal(value::string("NFC"), at)});
+}
+
+/// Null unless an operator that tests `subject` is next.
+expression_ptr accept_test(cursor& in, const expression_ptr& subject) {
+  using kind = expression_kind;
+  const auto at = in.here();
+  if (const auto test = accept_one<kind>(in, {{"IS NULL", kind::is_null}, {"IS NOT NULL", kind::is_not_null}}))
+    return make_expression(*test, at, {subject});
+  if (const auto test = accept_one<kind>(in, {{"IN", kind::in},
+                                              {"STARTS WITH", kind::starts_with},
+                                              {"ENDS WITH", kind::ends_with},
+                                              {"CONTAINS", kind::contains},
+                                              {"=~", kind::matches}}))
+    return make_expression(*test, at, {subject, parse_sum(in)});
+  if (in.accept(": :")) return parse_type_test(in, subject, at);
+  if (in.accept("IS NOT")) return make_expression(kind::logical_not, at, {parse_test_after_is(in, subject, at)});
+  if (!in.sees("IS")) return nullptr;
+  if (!in.sees(":", 1) && !in.sees("TYPED", 1) && !in.sees("NORMALIZED", 1) && !in.sees("NORMALIZED", 2))
+    return make_expression(kind::has_labels, at, {subject, parse_labels(in)});
+  in.take();
+  return parse_test_after_is(in, subject, at);
 }
 
 expression_ptr parse_predicate(cursor& in) {
-  using choice = expression_kind;
-  for (auto left = parse_sum(in);;) {
-    const auto at = in.here();
-    const auto kind = accept_one<choice>(in, {{"IS NULL", choice::is_null},
-                                              {"IS NOT NULL", choice::is_not_null},
-                                              {"IN", choice::in},
-                                              {"STARTS WITH", choice::starts_with},
-                                              {"ENDS WITH", choice::ends_with},
-                                              {"CONTAINS", choice::contains},
-                                              {"=~", choice::matches}});
-    if (!kind) return left;
-    std::vector<expression_ptr> operands{std::move(left)};
-    if (kind != choice::is_null && kind != choice::is_not_null) operands.push_back(parse_sum(in));
-    left = make_expression(*kind, at, std::move(operands));
-  }
+  auto left = parse_sum(in);
+  while (auto test = accept_test(in, left)) left = std::move(test);
+  return left;
 }
 
 std::optional<comparator> accept_comparator(cursor& in) {
@@ -137,6 +156,28 @@ expression_ptr parse_expression(cursor& in) { return parse_or(in, false); }
 
 expression_ptr parse_expression_before_bar(cursor& in) { return parse_or(in, true); }
 
+expression_ptr parse_case_test(cursor& in) {
+  const cursor::level nested(in);
+  const auto at = in.here();
+  const auto subject = make_expression(expression_kind::case_subject, at);
+  std::vector<expression_ptr> tests;
+  do {
+    // IN and CONTAINS may also be variables.
+    const bool is_variable = in.sees_name() && (in.sees("THEN", 1) || in.sees(",", 1) || in.sees(".", 1));
+    auto test = is_variable ? nullptr : accept_test(in, subject);
+    if (!test) {
+      const auto sign = accept_comparator(in);
+      auto operand = parse_expression(in);
+      if (!sign && tests.empty() && !in.sees(",")) return operand;
+      test = make_expression(expression_kind::comparison, at, {subject, std::move(operand)});
+      test->comparators = {sign.value_or(comparator::equal)};
+    }
+    tests.push_back(std::move(test));
+  } while (in.accept(","));
+  auto any = tests.size() == 1 ? tests[0] : make_expression(expression_kind::logical_or, at, std::move(tests));
+  return make_expression(expression_kind::case_test, at, {std::move(any)});
+}
+
 expression_ptr parse_postfix(cursor& in) {
   for (auto subject = parse_atom(in);;) {
     const auto at = in.here();
@@ -145,7 +186,7 @@ expression_ptr parse_postfix(cursor& in) {
       subject->name = in.take_symbol("a property key");
     } else if (in.accept("[")) {
       subject = parse_subscript(in, subject, at);
-    } else if (in.sees(":")) {
+    } else if (in.sees(":") && !in.sees(":", 1)) {
       return make_expression(expression_kind::has_labels, at, {subject, parse_labels(in)});
     } else {
       return subject;

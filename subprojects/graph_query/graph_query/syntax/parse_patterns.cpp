@@ -46,29 +46,24 @@ expression_ptr parse_label_conjunction(cursor& in) {
 expression_ptr parse_label_alternatives(cursor& in) {
   std::vector<expression_ptr> terms{parse_label_conjunction(in)};
   // In `[x IN l WHERE x:A|B | x.name]`, only the last bar ends the condition.
-  const auto bar_joins = [&] { return !in.bar_ends_expression() || (in.sees_name(1) && in.sees("|", 2)); };
+  const auto bar_joins = [&] {
+    return !in.bar_ends_expression() || (in.sees_name(1) && in.sees("|", 2) && !in.sees("|", 3));
+  };
   while (bar_joins() && (in.accept("| :") || in.accept("|"))) terms.push_back(parse_label_conjunction(in));
   return joined_labels(expression_kind::logical_or, std::move(terms));
 }
 
 void parse_variable_and_labels(cursor& in, node_pattern& element) {
-  if (in.sees_name() && !in.sees("WHERE")) element.id = in.take_variable();
-  if (in.sees(":")) element.labels = parse_labels(in);
+  // IS may also be a variable's name.
+  const bool starts_with_labels = in.sees("IS") && !in.sees("IS", 1) && !in.sees("WHERE", 1) &&
+                                  (in.sees_name(1) || in.sees("!", 1) || in.sees("%", 1) || in.sees("(", 1));
+  if (in.sees_name() && !in.sees("WHERE") && !starts_with_labels) element.id = in.take_variable();
+  if (in.sees(":") || in.sees("IS")) element.labels = parse_labels(in);
 }
 
 void parse_conditions(cursor& in, node_pattern& element) {
   if (in.sees("{") || in.sees("$")) element.properties = parse_atom(in);
   if (in.accept("WHERE")) element.where = parse_expression(in);
-}
-
-node_pattern parse_node(cursor& in) {
-  node_pattern node;
-  node.id.at = in.here();
-  in.expect("(");
-  parse_variable_and_labels(in, node);
-  parse_conditions(in, node);
-  in.expect(")");
-  return node;
 }
 
 std::size_t parse_length_bound(cursor& in, std::size_t absent) {
@@ -90,6 +85,18 @@ void parse_length(cursor& in, relationship_pattern& r) {
   r.max_length = in.accept("..") ? parse_length_bound(in, unbounded) : first;
 }
 
+}  // namespace
+
+node_pattern parse_node(cursor& in) {
+  node_pattern node;
+  node.id.at = in.here();
+  in.expect("(");
+  parse_variable_and_labels(in, node);
+  parse_conditions(in, node);
+  in.expect(")");
+  return node;
+}
+
 relationship_pattern parse_relationship(cursor& in) {
   relationship_pattern r;
   r.id.at = in.here();
@@ -103,40 +110,13 @@ relationship_pattern parse_relationship(cursor& in) {
   }
   in.expect("-");
   const bool points_right = in.accept(">");
-  if (in.sees("{") || in.sees("+") || in.sees("*"))
-    fail_at(in.here(), errors::unexpected_syntax,
-            "Quantified patterns are not supported; write a length, as in -[:T*1..3]->");
   if (points_left != points_right) r.way = points_right ? direction::outgoing : direction::incoming;
   return r;
 }
 
-}  // namespace
-
 expression_ptr parse_labels(cursor& in) {
-  in.expect(":");
+  if (!in.accept("IS")) in.expect(":");
   return parse_label_alternatives(in);
-}
-
-path_pattern parse_path(cursor& in) {
-  const cursor::level nested(in);
-  path_pattern path;
-  path.id.at = in.here();
-  if (in.sees_name() && in.sees("=", 1)) {
-    path.id = in.take_variable();
-    in.take();
-  }
-  if (in.accept("shortestPath (")) {
-    path.selector = path_selector::shortest;
-  } else if (in.accept("allShortestPaths (")) {
-    path.selector = path_selector::all_shortest;
-  }
-  path.nodes.push_back(parse_node(in));
-  while (in.sees("-") || (in.sees("<") && in.sees("-", 1))) {
-    path.relationships.push_back(parse_relationship(in));
-    path.nodes.push_back(parse_node(in));
-  }
-  if (path.selector != path_selector::every) in.expect(")");
-  return path;
 }
 
 bool sees_path(const cursor& in, std::size_t ahead) {
@@ -144,7 +124,7 @@ bool sees_path(const cursor& in, std::size_t ahead) {
   if (i == 0) return false;
   const auto inside = ahead + (in.sees_name(ahead + 1) && !in.sees("WHERE", ahead + 1) ? 2 : 1);
   const auto continues_node = [&](std::string_view word) { return in.sees(word, inside); };
-  if (!std::ranges::any_of(std::initializer_list<std::string_view>{")", ":", "{", "$", "WHERE"}, continues_node))
+  if (!std::ranges::any_of(std::initializer_list<std::string_view>{")", ":", "{", "$", "WHERE", "IS"}, continues_node))
     return false;
   if (in.sees("<", i)) ++i;
   if (!in.sees("-", i++)) return false;

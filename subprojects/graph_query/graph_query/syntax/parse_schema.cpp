@@ -19,17 +19,25 @@ std::string parse_indexed_entities(cursor& in, schema_clause& command) {
                !(on_relationships && path.relationships[0].variable_length);
   for (const auto& node : path.nodes)
     plain = plain && (&node == &element || (!node.labels && !node.properties && !node.where));
-  if (!plain || element.properties || element.where || !element.labels) refuse_labels(at);
+  const bool is_lookup = command.kind == index_kind::lookup;
+  if (!plain || element.properties || element.where || (element.labels == nullptr) != is_lookup) refuse_labels(at);
+  command.entities = on_relationships ? entity_kind::relationship : entity_kind::node;
+  if (is_lookup) return element.id.name;
   const bool are_several = command.kind == index_kind::fulltext && element.labels->kind == expression_kind::logical_or;
   for (const auto& label : are_several ? std::span(element.labels->operands) : std::span(&element.labels, 1)) {
     if (label->kind != expression_kind::label) refuse_labels(at);
     command.labels.push_back(label->name);
   }
-  command.entities = on_relationships ? entity_kind::relationship : entity_kind::node;
   return element.id.name;
 }
 
 void parse_indexed_properties(cursor& in, const std::string& variable, schema_clause& command) {
+  if (command.kind == index_kind::lookup) {
+    in.accept("EACH");
+    in.expect(command.entities == entity_kind::node ? "labels (" : "type (");
+    in.take_variable();
+    return in.expect(")");
+  }
   const bool is_fulltext = command.kind == index_kind::fulltext;
   if (is_fulltext) in.expect("EACH [");
   const bool listed = is_fulltext || in.accept("(");
@@ -51,7 +59,8 @@ expression_ptr parse_schema_name(cursor& in) {
 }  // namespace
 
 std::optional<index_kind> parse_index_kind(cursor& in) {
-  for (const auto kind : {index_kind::range, index_kind::vector, index_kind::fulltext})
+  for (const auto kind : {index_kind::range, index_kind::vector, index_kind::fulltext, index_kind::text,
+                          index_kind::point, index_kind::lookup})
     if (in.accept(name_of(kind))) return kind;
   return std::nullopt;
 }
@@ -71,7 +80,7 @@ schema_clause parse_schema_command(cursor& in) {
   if (kind) {
     in.expect("INDEX");
   } else if (!command.constraint && !in.accept("INDEX")) {
-    in.unexpected(command.drop ? "INDEX or CONSTRAINT" : "a pattern, [RANGE | VECTOR | FULLTEXT] INDEX or CONSTRAINT");
+    in.unexpected(command.drop ? "INDEX or CONSTRAINT" : "a pattern, INDEX or CONSTRAINT");
   }
   if (command.drop) {
     command.name = parse_schema_name(in);
@@ -87,7 +96,11 @@ schema_clause parse_schema_command(cursor& in) {
   const auto variable = parse_indexed_entities(in, command);
   in.expect(command.constraint ? "REQUIRE" : "ON");
   parse_indexed_properties(in, variable, command);
-  if (command.constraint) in.expect("IS UNIQUE");
+  if (command.constraint) {
+    in.expect("IS");
+    if (!in.accept(command.entities == entity_kind::node ? "NODE" : "RELATIONSHIP")) in.accept("REL");
+    in.expect("UNIQUE");
+  }
   if (in.accept("OPTIONS")) command.options = parse_expression(in);
   return command;
 }

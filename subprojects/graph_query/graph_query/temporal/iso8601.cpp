@@ -247,7 +247,11 @@ duration parse_duration(std::string_view text) {
 
 time_zone parse_zone(std::string_view text) {
   iso_reader in(text, "time zone");
-  if (!text.empty() && text != "Z" && text[0] != '+' && text[0] != '-') return {0, std::string(text)};
+  if (!text.empty() && text != "Z" && text[0] != '+' && text[0] != '-') {
+    std::string name(text);
+    std::ranges::replace(name, ' ', '_');
+    return {0, std::move(name)};
+  }
   const auto seconds = in.offset_seconds();
   if (!seconds) in.refuse();
   in.expect_end();

@@ -31,10 +31,6 @@ std::int64_t divisor(const value& b) {
   return b.as_integer();
 }
 
-std::span<const value> items_or_itself(const value& v) {
-  return v.is(value_type::list) ? std::span<const value>(v.as_list()) : std::span<const value>(&v, 1);
-}
-
 value join_lists(std::span<const value> a, std::span<const value> b) {
   budget::require((a.size() + b.size()) * sizeof(value));
   value_list items;
@@ -66,6 +62,11 @@ value add(const value& a, const value& b) {
   if (are(a, types::temporal, b, types::duration)) return value::of(plus(a.as_temporal(), b.as_duration()));
   if (are(a, types::duration, b, types::temporal)) return add(b, a);
   return null_or_wrong_operands("+", a, b);
+}
+
+value joined(const value& a, const value& b) {
+  const bool are_alike = are(a, types::string, b, types::string) || are(a, types::list, b, types::list);
+  return are_alike ? add(a, b) : null_or_wrong_operands("||", a, b);
 }
 
 value subtract(const value& a, const value& b) {

@@ -6,6 +6,8 @@ namespace waggle::graph_query {
 
 /// Also joins strings and lists.
 value add(const value& a, const value& b);
+/// Two strings, or two lists.
+value joined(const value& a, const value& b);
 value subtract(const value& a, const value& b);
 value multiply(const value& a, const value& b);
 value divide(const value& a, const value& b);

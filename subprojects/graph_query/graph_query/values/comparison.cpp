@@ -74,6 +74,12 @@ std::weak_ordering order_durations(const duration& a, const duration& b) {
   return std::tie(a.months, a.days) <=> std::tie(b.months, b.days);
 }
 
+std::weak_ordering order_points(const spatial_point& a, const spatial_point& b) {
+  if (a.system().srid != b.system().srid) return a.system().srid <=> b.system().srid;
+  const auto [left, right] = std::ranges::mismatch(a.coordinates(), b.coordinates());
+  return left == a.coordinates().end() ? std::weak_ordering::equivalent : std::weak_order(*left, *right);
+}
+
 /// One unequal pair decides; otherwise one unknown pair makes the answer unknown.
 template <class Items, class Equals>
 std::optional<bool> all_equal(const Items& a, const Items& b, Equals items_equal) {
@@ -136,21 +142,24 @@ int rank_of(value_type t) {
     case value_type::map: return 0;
     case value_type::node: return 1;
     case value_type::relationship: return 2;
+    case value_type::embedding:
     case value_type::list: return 3;
-    case value_type::path: return 4;
-    case value_type::datetime: return 5;
-    case value_type::local_datetime: return 6;
-    case value_type::date: return 7;
-    case value_type::time: return 8;
-    case value_type::local_time: return 9;
-    case value_type::duration: return 10;
-    case value_type::string: return 11;
-    case value_type::boolean: return 12;
+    case value_type::bytes: return 4;
+    case value_type::path: return 5;
+    case value_type::point: return 6;
+    case value_type::datetime: return 7;
+    case value_type::local_datetime: return 8;
+    case value_type::date: return 9;
+    case value_type::time: return 10;
+    case value_type::local_time: return 11;
+    case value_type::duration: return 12;
+    case value_type::string: return 13;
+    case value_type::boolean: return 14;
     case value_type::integer:
-    case value_type::floating: return 13;
+    case value_type::floating: return 15;
     case value_type::null: break;
   }
-  return 14;
+  return 16;
 }
 
 std::weak_ordering order_any(const value& a, const value& b) {
@@ -161,6 +170,8 @@ std::weak_ordering order_any(const value& a, const value& b) {
     case value_type::boolean: return a.as_boolean() <=> b.as_boolean();
     case value_type::node:
     case value_type::relationship: return a.id() <=> b.id();
+    case value_type::point: return order_points(a.as_point(), b.as_point());
+    case value_type::bytes:
     case value_type::string: return order_strings(a.as_string(), b.as_string());
     case value_type::list:
     case value_type::path: return order_lists(a.as_list(), b.as_list());
@@ -181,6 +192,12 @@ std::size_t hash_of(const value& v) {
     case value_type::floating: return mix_hash(rank, hash_float(v.as_number()));
     case value_type::node:
     case value_type::relationship: return mix_hash(rank, v.id());
+    case value_type::point: {
+      auto state = rank;
+      for (const auto coordinate : v.as_point().coordinates()) state = mix_hash(state, hash_float(coordinate));
+      return state;
+    }
+    case value_type::bytes:
     case value_type::string: return mix_hash(rank, hash_text(v.as_string()));
     case value_type::list:
     case value_type::path: return mix_hash(rank, hash_of(v.as_list()));

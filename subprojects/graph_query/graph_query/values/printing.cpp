@@ -37,6 +37,13 @@ void append_string_literal(std::string& out, std::string_view text) {
   out += '\'';
 }
 
+std::string point_text(const spatial_point& p, std::string_view system) {
+  std::string text = "point({";
+  for (std::size_t i = 0; i < p.coordinates().size(); ++i)
+    text.append(axis_names.at(i)).append(": ").append(float_text(p.coordinates()[i])).append(", ");
+  return text.append(system).append("})");
+}
+
 void append_literal(std::string& out, const value& v, function_ref<std::string(const value&)> graph_text) {
   const char* separator = "";
   if (v.is_null()) {
@@ -45,6 +52,12 @@ void append_literal(std::string& out, const value& v, function_ref<std::string(c
     out += scalar_text(v);
   } else if (v.is_in(types::temporal)) {
     append_string_literal(out, format_iso(v.as_temporal(), time_style::brief));
+  } else if (v.is(value_type::point)) {
+    out += point_text(v.as_point(), "srid: " + std::to_string(v.as_point().system().srid));
+  } else if (v.is(value_type::bytes)) {
+    out += '[';
+    for (const unsigned char byte : v.as_string()) out.append(std::exchange(separator, ", ")) += std::to_string(byte);
+    out += ']';
   } else if (v.is_in(types::scalar)) {
     append_string_literal(out, scalar_text(v));
   } else if (v.is(value_type::list)) {
@@ -70,6 +83,7 @@ std::string scalar_text(const value& v) {
     case value_type::integer: return std::to_string(v.as_integer());
     case value_type::floating: return float_text(v.as_number());
     case value_type::string: return v.as_string();
+    case value_type::point: return point_text(v.as_point(), "crs: '" + std::string(v.as_point().system().name) + "'");
     case value_type::duration: return format_iso(v.as_duration());
     default: return format_iso(v.as_temporal(), time_style::full);
   }
@@ -78,6 +92,10 @@ std::string scalar_text(const value& v) {
 std::string quoted_name(std::string_view name) {
   const auto is_plain = [](char c) { return c == '_' || is_digit(c) || ((c | 32) >= 'a' && (c | 32) <= 'z'); };
   if (!name.empty() && !is_digit(name[0]) && std::ranges::all_of(name, is_plain)) return std::string(name);
+  return in_backticks(name);
+}
+
+std::string in_backticks(std::string_view name) {
   std::string quoted = "`";
   for (const char c : name) quoted.append(c == '`' ? 2 : 1, c);
   return quoted + "`";

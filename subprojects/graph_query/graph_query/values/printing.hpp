@@ -11,6 +11,7 @@ namespace waggle::graph_query {
 /// What `toString` returns for one of `types::scalar`.
 std::string scalar_text(const value& v);
 
+std::string in_backticks(std::string_view name);
 /// In backticks, unless it is a plain identifier.
 std::string quoted_name(std::string_view name);
 

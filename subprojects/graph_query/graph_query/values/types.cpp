@@ -5,9 +5,10 @@
 namespace waggle::graph_query {
 namespace {
 
-constexpr std::array<std::string_view, 16> type_names = {
-    "NULL", "BOOLEAN", "INTEGER", "FLOAT",      "NODE",       "RELATIONSHIP",   "STRING",         "LIST",
-    "MAP",  "PATH",    "DATE",    "LOCAL TIME", "ZONED TIME", "LOCAL DATETIME", "ZONED DATETIME", "DURATION"};
+constexpr std::array<std::string_view, 19> type_names = {
+    "NULL",           "BOOLEAN",  "INTEGER", "FLOAT", "NODE",       "RELATIONSHIP", "STRING",
+    "LIST",           "MAP",      "PATH",    "DATE",  "LOCAL TIME", "ZONED TIME",   "LOCAL DATETIME",
+    "ZONED DATETIME", "DURATION", "POINT",   "BYTES", "LIST"};
 
 }  // namespace
 

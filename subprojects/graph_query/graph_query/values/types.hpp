@@ -24,6 +24,10 @@ enum class value_type : std::uint8_t {
   local_datetime,
   datetime,
   duration,
+  point,
+  bytes,
+  /// Only among the properties of a record. Reading one gives a list.
+  embedding,
 };
 
 /// Null belongs to every type and has no bit, so the empty set is the type of the literal `null`.
@@ -42,13 +46,15 @@ inline constexpr type_set list = only(value_type::list);
 inline constexpr type_set map = only(value_type::map);
 inline constexpr type_set path = only(value_type::path);
 inline constexpr type_set duration = only(value_type::duration);
+inline constexpr type_set point = only(value_type::point);
+inline constexpr type_set bytes = only(value_type::bytes);
 inline constexpr type_set number = integer | floating;
 inline constexpr type_set entity = node | relationship;
 inline constexpr type_set temporal = only(value_type::date) | only(value_type::local_time) | only(value_type::time) |
                                      only(value_type::local_datetime) | only(value_type::datetime);
 /// What a property can be, alone or in a list.
-inline constexpr type_set scalar = boolean | number | string | temporal | duration;
-inline constexpr type_set any = scalar | entity | list | map | path;
+inline constexpr type_set scalar = boolean | number | string | temporal | duration | point;
+inline constexpr type_set any = scalar | entity | list | map | path | bytes;
 }  // namespace types
 
 std::string_view name_of(value_type t);

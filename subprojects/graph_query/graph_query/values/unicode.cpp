@@ -1,12 +1,14 @@
 #include "graph_query/values/unicode.hpp"
 
 #include <unicode/locid.h>
+#include <unicode/normalizer2.h>
 #include <unicode/uchar.h>
 #include <unicode/unistr.h>
 #include <unicode/utf8.h>
 
 #include <algorithm>
 #include <cstring>
+#include <new>
 
 #include "graph_query/budget.hpp"
 #include "graph_query/error.hpp"
@@ -78,6 +80,24 @@ bool equal_ignoring_case(std::string_view a, std::string_view b) {
 std::string to_lower(std::string_view text) { return to_utf8(to_utf16(text).toLower(icu::Locale::getRoot())); }
 
 std::string to_upper(std::string_view text) { return to_utf8(to_utf16(text).toUpper(icu::Locale::getRoot())); }
+
+std::string normalized(std::string_view text, std::string_view form) {
+  // One character decomposes into at most 18, and ICU sorts a run of combining marks in quadratic time.
+  constexpr std::size_t growth_max = 18, marks_max = 1000;
+  budget::require(growth_max * text.size());
+  std::size_t marks = 0;
+  UErrorCode status = U_ZERO_ERROR;
+  const auto* rules = icu::Normalizer2::getInstance(nullptr, form.size() == 4 ? "nfkc" : "nfc",
+                                                    form.ends_with('C') ? UNORM2_COMPOSE : UNORM2_DECOMPOSE, status);
+  if (U_FAILURE(status) != 0) throw std::bad_alloc();
+  for (auto rest = text; const auto c = take_code_point(rest);) {
+    marks = rules->hasBoundaryBefore(static_cast<UChar32>(*c)) != 0 ? 0 : marks + 1;
+    if (marks > marks_max) fail(errors::too_large, "A string to normalize has at most {} marks in a row", marks_max);
+  }
+  const auto result = rules->normalize(to_utf16(text), status);
+  if (U_FAILURE(status) != 0) throw std::bad_alloc();
+  return to_utf8(result);
+}
 
 std::string_view trim_start(std::string_view text) {
   for (auto rest = text; is_whitespace(take_code_point(rest).value_or(U'x'));) text = rest;

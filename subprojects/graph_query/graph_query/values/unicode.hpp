@@ -28,6 +28,8 @@ bool equal_ignoring_case(std::string_view a, std::string_view b);
 
 std::string to_lower(std::string_view text);
 std::string to_upper(std::string_view text);
+/// `form` is NFC, NFD, NFKC or NFKD.
+std::string normalized(std::string_view text, std::string_view form);
 std::string_view trim_start(std::string_view text);
 std::string_view trim_end(std::string_view text);
 /// As `find`, but in linear time on any input.

@@ -84,6 +84,18 @@ value value::of(temporal t) {
 
 value value::of(const duration& d) { return share(value_type::duration, d, {}); }
 
+value value::of(const spatial_point& p) { return share(value_type::point, p, {}); }
+
+value value::of(std::shared_ptr<const embedding> e) {
+  constexpr std::size_t bytes_without_numbers = 256;
+  return share(value_type::embedding, std::move(e), {bytes_without_numbers});
+}
+
+value value::bytes(std::string contents) {
+  const measure m{contents.capacity()};
+  return share(value_type::bytes, std::move(contents), m);
+}
+
 const value* find(const value_map& entries, std::string_view key) {
   const auto at = std::partition_point(entries.begin(), entries.end(), [&](const auto& e) { return e.first < key; });
   return at != entries.end() && at->first == key ? &at->second : nullptr;

@@ -5,12 +5,15 @@
 #include <bit>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 #include "graph_query/temporal/types.hpp"
+#include "graph_query/values/spatial_point.hpp"
 #include "graph_query/values/types.hpp"
 
 namespace waggle::graph_query {
@@ -21,6 +24,7 @@ using entity_id = std::int64_t;
 using token = std::uint32_t;
 inline constexpr token no_token = UINT32_MAX;
 
+class embedding;
 class value;
 using value_list = std::vector<value>;
 /// Inside a value: sorted by key, without duplicates.
@@ -58,6 +62,9 @@ class value {
   static value path(value_list elements);
   static value of(temporal t);
   static value of(const duration& d);
+  static value of(const spatial_point& p);
+  static value of(std::shared_ptr<const embedding> e);
+  static value bytes(std::string contents);
 
   value_type type() const { return type_; }
   bool is(value_type t) const { return type_ == t; }
@@ -74,12 +81,20 @@ class value {
   }
   entity_id id() const { return data_.bits; }
   token relationship_type() const { return token_; }
+  /// Of a string or a byte array.
   const std::string& as_string() const { return contents<std::string>(); }
   /// Of a list or a path.
   const value_list& as_list() const { return contents<value_list>(); }
   const value_map& as_map() const { return contents<value_map>(); }
   const temporal& as_temporal() const { return contents<temporal>(); }
   const duration& as_duration() const { return contents<duration>(); }
+  const spatial_point& as_point() const { return contents<spatial_point>(); }
+  const embedding& as_embedding() const { return *contents<std::shared_ptr<const embedding>>(); }
+
+  /// Whether one is a copy of the other. It takes constant time, and may be false for equal values.
+  bool is_same(const value& other) const {
+    return type_ == other.type_ && (is_null() || data_.bits == other.data_.bits);
+  }
 
   /// The bytes that it would take if it shared nothing. The work of comparing or printing it is proportional.
   std::size_t weight() const { return sizeof(value) + (is_shared() ? data_.shared->weight : 0); }
@@ -118,6 +133,11 @@ class value {
     header* shared;
   } data_{0};
 };
+
+/// A list's items, or else the value alone.
+inline std::span<const value> items_or_itself(const value& v) {
+  return v.is(value_type::list) ? std::span<const value>(v.as_list()) : std::span<const value>(&v, 1);
+}
 
 /// Null if the key is absent. `entries` are those of a value.
 const value* find(const value_map& entries, std::string_view key);

@@ -61,7 +61,7 @@ result<void> leave_out_lost(selection& what, backup_record& about, const std::at
   }
   if (std::erase_if(what.what, [](const auto* one) { return one->record.config.is_graph() && one->lost != 0; }) == 0) return {};
   if (what.what.empty())
-    return failure(ec::tenant_unavailable, "The graph's vector indexes are damaged on disk; drop them and create them again, which loses nothing");
+    return failure(ec::tenant_unavailable, "Vectors of the graph are damaged on disk; set the damaged embeddings again, or restore a backup");
   std::erase(about.collections, graph_collection_name);
   return {};
 }

@@ -1,96 +1,19 @@
-// `CALL { } IN TRANSACTIONS`. The statement runs as one long job, which hands each batch to the request's coroutine and
-// waits until that has committed it.
-#include <condition_variable>
+// `CALL { } IN TRANSACTIONS`. Each batch runs on the newest committed version, and is checked against other writers
+// before its commit. The statement pauses whenever it needs the request's coroutine.
+#include <algorithm>
+#include <optional>
 
+#include "actors/cypher/paused_thread.hpp"
 #include "actors/cypher/statements.hpp"
 #include "storage/graph/commit.hpp"
 
 namespace waggle::ops {
 namespace {
 
+namespace gq = graph_query;
+
 /// Ends the statement from inside its run.
 struct batch_refused : std::exception {};
-
-/// Shared by the job and the coroutine.
-class batch_channel {
- public:
-  struct message {
-    graph_commit commit;
-    /// With the last one, which may have no commit.
-    std::optional<result<std::string>> response;
-  };
-
-  /// The job's side. Throws unless the batch is committed.
-  void commit(graph_commit batch) {
-    send({std::move(batch), std::nullopt});
-    std::unique_lock guard(lock_);
-    while (!answered_.wait_for(guard, std::chrono::milliseconds(50), [this] { return committed_.has_value(); }))
-      work_limit::check();
-    if (std::exchange(committed_, std::nullopt) != true) throw batch_refused();
-  }
-  void send(message next) {
-    {
-      const std::lock_guard guard(lock_);
-      next_ = std::move(next);
-    }
-    sent_.notify();
-  }
-
-  /// The coroutine's side. The job always sends a last message, and ends at the request's deadline.
-  boost::asio::awaitable<message> receive() {
-    message received;
-    auto waiting = sent_.wait(
-        [&] {
-          const std::lock_guard guard(lock_);
-          if (!next_) return false;
-          received = std::move(*next_);
-          next_.reset();
-          return true;
-        },
-        no_timeout);
-    co_await std::move(waiting);
-    co_return received;
-  }
-  void answer(bool committed) {
-    const std::lock_guard guard(lock_);
-    committed_ = committed;
-    answered_.notify_one();
-  }
-
- private:
-  std::mutex lock_;
-  std::optional<message> next_;
-  std::optional<bool> committed_;
-  async_event sent_;
-  std::condition_variable answered_;
-};
-
-batch_channel::message run_batches(execution& statement, graph_version_ptr base, batch_channel& channel) {
-  const auto& session = statement.session;
-  auto& c = session.call();
-  try {
-    const work_limit limit(std::chrono::steady_clock::now() + std::chrono::milliseconds(c.scope.deadline_ms()),
-                           c.db.rt().stop_flag());
-    const auto g = graph_query::memory_graph::fork(base->data);
-    statement.commit_batch = [&](const graph_query::graph_changes& changes) {
-      if (changes.empty()) return;
-      auto batch = make_commit(base, g->checkpoint(), changes, session.commit_settings());
-      base = batch.version;
-      channel.commit(std::move(batch));
-    };
-    auto done = statement.run(*g, base->schema);
-    if (!done) return {{}, done.error()};
-    auto last = session.guarded(statement.request.text, query_phase::runtime, [&]() -> result<graph_commit> {
-      return make_commit(base, g->checkpoint(), done->changes, session.commit_settings());
-    });
-    if (!last) return {{}, last.error()};
-    return {std::move(*last), std::move(done->response)};
-  } catch (const work_stopped&) {
-    return {{}, failure(ec::deadline_exceeded)};
-  } catch (const std::exception& error) {
-    return {{}, failure::internal(error.what())};
-  }
-}
 
 std::string batch_step(std::size_t number) { return "batch " + std::to_string(number); }
 
@@ -106,11 +29,189 @@ failure after_batches(failure why, std::size_t committed) {
   return why;
 }
 
+/// Values in the statement's rows hold tokens, so those that a batch has added must keep their numbers.
+bool keeps_tokens(const uncommitted_work& work, const gq::graph& merged) {
+  for (auto t = work.base->data->token_count(); t < work.data->token_count(); ++t)
+    if (t >= merged.token_count() || merged.token_name(t) != work.data->token_name(t)) return false;
+  return true;
+}
+
+/// Whether a statement that began on `first` can go on in `newer`, with its plan and the ids in its rows.
+bool can_go_on(const graph_version& first, const graph_version& newer) {
+  const auto is_kept = [&newer](const gq::index_definition* index) {
+    const auto* found = newer.data->find_index(index->name);
+    return found && *found == *index;
+  };
+  return newer.data->is_related_to(*first.data) &&
+         (newer.schema == first.schema || std::ranges::all_of(first.data->indexes(), is_kept));
+}
+
+/// The statement's thread and the coroutine take turns, so they share the members without a lock.
+class batch_run {
+ public:
+  batch_run(graph_session& session, execution& statement, graph_version_ptr first)
+      : session_(session),
+        statement_(statement),
+        first_(std::move(first)),
+        work_{first_},
+        graph_(gq::memory_graph::fork(first_->data)),
+        memory_(session.graph().node_memory(), session.graph().pending_bytes) {}
+
+  reply<std::string> to_end() {
+    while (true) {
+      auto resume = [this]() -> result<bool> { return thread_.resume(); };
+      const auto has_ended =
+          co_await run_in(session_.call().db.rt(), work_class::query, session_.graph().owner(), resume);
+      if (!has_ended) co_return after_batches(has_ended.error(), committed_);
+      if (*has_ended) break;
+      answer_ = co_await serve();
+    }
+    turn_.lock.reset();
+    if (refusal_) response_ = *refusal_;
+    if (response_) {
+      // It commits even nothing, so that a repetition of the request finds the response.
+      const graph_session::committer make = [this](const graph_version_ptr& newest) {
+        if (work_.changes.empty()) return rebased_commit(session_, {newest, newest->data}, newest);
+        return rebased_commit(session_, work_, newest);
+      };
+      response_ = co_await session_.commit_on_newest(make, std::move(*response_));
+    }
+    if (!response_) co_return after_batches(response_.error(), committed_);
+    co_return std::move(response_);
+  }
+
+ private:
+  // ---- the coroutine's side
+
+  /// Commits the batch if there is one, or else takes the writer lock.
+  reply<void> serve() {
+    if (!batch_) {
+      auto turn = co_await session_.begin_write(conflicts_ > 0);
+      if (!turn) co_return turn.error();
+      turn_ = std::move(*turn);
+      co_return result<void>();
+    }
+    // The stamp is new each time, so a repeated request gets another one back.
+    const auto receipt = std::to_string(batch_->version->stamp);
+    const auto step = batch_step(committed_);
+    auto batch = std::move(*batch_);
+    batch_.reset();
+    const auto done = co_await session_.commit(std::move(batch), std::move(turn_.lock), receipt, step);
+    if (!done) co_return done.error();
+    ++committed_;
+    if (*done != receipt) co_return interrupted_before();
+    co_return result<void>();
+  }
+
+  // ---- the statement's side
+
+  void run() noexcept {
+    try {
+      limit_work();
+      statement_.reads = &work_.reads;
+      statement_.batches = {[this] { begin_batch(); },
+                            [this](const gq::graph_changes& changes) { return commit_batch(changes); }};
+      auto done = statement_.run(*graph_, first_->schema);
+      if (done) {
+        work_.data = graph_->checkpoint();
+        work_.changes = std::move(done->changes);
+        response_ = std::move(done->response);
+      } else {
+        response_ = done.error();
+      }
+    } catch (const work_stopped&) {
+      response_ = failure(ec::deadline_exceeded);
+    } catch (const std::exception& error) {
+      response_ = failure::internal(error.what());
+    }
+    limit_.reset();
+  }
+
+  void limit_work() {
+    auto& c = session_.call();
+    limit_.emplace(std::chrono::steady_clock::now() + std::chrono::milliseconds(c.scope.deadline_ms()),
+                   c.db.rt().stop_flag());
+  }
+
+  [[noreturn]] void refuse(failure why) {
+    refusal_ = std::move(why);
+    throw batch_refused();
+  }
+
+  /// Lets the coroutine `serve`. False for a conflict.
+  bool ask() {
+    constexpr std::size_t stack_bytes = 1 << 20;
+    const auto bytes = stack_bytes + gq::budget::bytes_in_use();
+    if (committed_ > 0) memory_.resize(bytes);
+    if (const auto room = memory_.try_resize(bytes); !room) refuse(room.error());
+    thread_.pause();
+    if (!answer_ && answer_.error().code != ec::transaction_conflict) refuse(answer_.error());
+    return answer_.has_value();
+  }
+
+  void start_from(graph_version_ptr version) {
+    if (!can_go_on(*first_, *version)) refuse(failure(ec::transaction_conflict));
+    graph_->become(*version->data);
+    work_ = {std::move(version)};
+    if (!statement_.request.renew_deadline) return;
+    statement_.request.renew_deadline();
+    limit_work();
+  }
+
+  void begin_batch() {
+    // A batch that keeps losing to other writers makes them wait.
+    constexpr int optimistic_attempts = 2;
+    session_.check_stop();
+    // The lock is still held if the batch before has failed under ON ERROR.
+    if (std::exchange(turn_.lock, nullptr)) conflicts_ = 0;
+    if (conflicts_ >= optimistic_attempts && ask()) return start_from(turn_.base.version);
+    auto newest = session_.graph().committed();
+    start_from(newest ? std::move(newest) : work_.base);
+  }
+
+  bool commit_batch(const gq::graph_changes& changes) {
+    constexpr int attempts_max = 8;
+    const bool is_done = changes.empty() || try_commit(changes);
+    turn_.lock.reset();
+    conflicts_ = is_done ? 0 : conflicts_ + 1;
+    if (conflicts_ == attempts_max) refuse(failure(ec::transaction_conflict));
+    return is_done;
+  }
+
+  bool try_commit(const gq::graph_changes& changes) {
+    work_.data = graph_->checkpoint();
+    work_.changes = changes;
+    if (!turn_.lock && !ask()) return false;
+    auto batch = rebased_commit(session_, work_, turn_.base.version);
+    if (!batch || !keeps_tokens(work_, *batch->version->data)) return false;
+    auto version = batch->version;
+    batch_ = std::move(*batch);
+    if (!ask()) return false;
+    start_from(std::move(version));
+    return true;
+  }
+
+  graph_session& session_;
+  execution& statement_;
+  graph_version_ptr first_;
+  uncommitted_work work_;
+  std::unique_ptr<gq::memory_graph> graph_;
+  pending_memory memory_;
+  std::optional<work_limit> limit_;
+  write_turn turn_;
+  std::optional<graph_commit> batch_;
+  result<void> answer_;
+  int conflicts_ = 0;
+  std::size_t committed_ = 0;
+  std::optional<failure> refusal_;
+  result<std::string> response_ = std::string();
+  /// It ends before the members that it uses.
+  paused_thread thread_{[this] { run(); }};
+};
+
 }  // namespace
 
 reply<std::string> run_in_batches(graph_session& session, execution& statement) {
-  const auto turn = co_await session.begin_write(true);
-  if (!turn) co_return turn.error();
   auto earlier = co_await session.earlier_response();
   if (!earlier) co_return earlier.error();
   if (*earlier) co_return std::move(**earlier);
@@ -122,38 +223,10 @@ reply<std::string> run_in_batches(graph_session& session, execution& statement) 
     if (!*earlier) break;
   }
   if (committed > 0) co_return after_batches(interrupted_before(), committed);
-
-  const auto channel = std::make_shared<batch_channel>();
-  auto job = [&statement, base = turn->base.version, channel] {
-    channel->send(run_batches(statement, base, *channel));
-  };
-  if (const auto queued = session.call().db.rt().submit(work_class::query, session.graph().owner(), std::move(job));
-      !queued)
-    co_return queued.error();
-
-  std::optional<failure> refusal;
-  auto next = co_await channel->receive();
-  while (!next.response) {
-    // The stamp is new each time, so a repeated request gets another one back.
-    const auto receipt = std::to_string(next.commit.version->stamp);
-    const auto step = batch_step(committed);
-    const auto done = co_await session.commit(std::move(next.commit), nullptr, receipt, step);
-    if (!done) {
-      refusal = done.error();
-    } else if (*done != receipt) {
-      refusal = interrupted_before();
-      ++committed;
-    } else {
-      ++committed;
-    }
-    channel->answer(!refusal);
-    next = co_await channel->receive();
-  }
-  if (refusal) co_return after_batches(*refusal, committed);
-  auto response = std::move(*next.response);
-  if (response) response = co_await session.commit(std::move(next.commit), turn->lock, std::move(*response));
-  if (!response) co_return after_batches(response.error(), committed);
-  co_return response;
+  auto first = co_await session.committed();
+  if (!first) co_return first.error();
+  batch_run batches(session, statement, std::move(*first));
+  co_return co_await batches.to_end();
 }
 
 }  // namespace waggle::ops

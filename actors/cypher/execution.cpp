@@ -1,6 +1,11 @@
 #include "actors/cypher/execution.hpp"
 
+#include <array>
+#include <bit>
 #include <chrono>
+#include <optional>
+
+#include "graph_query/store/tracking_graph.hpp"
 
 namespace waggle::ops {
 namespace {
@@ -12,7 +17,17 @@ graph_plan_ptr compile(const graph_session& session, const statement_request& re
   return plan;
 }
 
+std::size_t hash_of(std::string_view rows, const graph_query::update_counters& counters) {
+  const auto counted = std::bit_cast<std::array<char, sizeof counters>>(counters);
+  const std::hash<std::string_view> hash;
+  return hash(rows) ^ hash({counted.data(), counted.size()});
+}
+
 }  // namespace
+
+graph_query::batch_transactions nothing_to_commit() {
+  return {nullptr, [](const graph_query::graph_changes&) { return true; }};
+}
 
 std::int64_t now_ns() { return std::chrono::nanoseconds(std::chrono::system_clock::now().time_since_epoch()).count(); }
 
@@ -44,23 +59,31 @@ result<graph_edit> execution::run(graph_query::memory_graph& g, const std::share
     const auto began = std::chrono::steady_clock::now();
     if (!plan->suits(g, schema.get())) plan = compile(session, request, g, schema);
     const auto& statement = plan->compiled;
-    statement_summary summary{statement.columns(), statement.explained_access(), {}, 0, 0, transaction_id};
+    std::optional<graph_query::tracking_graph> tracked;
+    auto& used = reads ? static_cast<graph_query::graph&>(tracked.emplace(g, *reads)) : g;
     std::string rows;
+    std::size_t row_count = 0;
     const auto take_row = [&](std::span<const graph_query::value> row) {
       const auto before = rows.size();
-      request.format.append_row(rows, g, row);
+      request.format.append_row(rows, used, row);
       // The rows are copied once into the response. The run's budget ends with the run.
       graph_query::budget::charge(2 * (rows.size() - before));
-      ++summary.row_count;
+      ++row_count;
       return true;
     };
-    const growth_limit growth(session, g);
-    auto done = statement.run(g, request.parameters,
-                              {growth.limits, transaction_time, statement_time, commit_batch, nearest}, take_row);
+    growth_limit growth(session, g);
+    growth.limits.steps = steps_max;
+    auto done = statement.run(
+        used, request.parameters,
+        {growth.limits, transaction_time, statement_time, batches, nearest, transaction_id.empty()}, take_row);
     growth.check();
-    summary.counters = done.counters;
-    summary.execution_ms = std::chrono::duration<double, std::milli>(std::chrono::steady_clock::now() - began).count();
-    if (hashes_rows) rows_hash = std::hash<std::string>{}(rows);
+    steps = done.steps;
+    if (reads && !transaction_id.empty()) result_hash = hash_of(rows, done.counters);
+    const std::chrono::duration<double, std::milli> took = std::chrono::steady_clock::now() - began;
+    const statement_summary summary{statement.columns(), statement.explained_access(),
+                                    done.counters,       row_count,
+                                    took.count(),        transaction_id,
+                                    done.profile,        g};
     return graph_edit{std::move(done.changes), request.format.response(summary, rows)};
   });
 }

@@ -16,6 +16,9 @@ struct statement_summary {
   std::size_t row_count = 0;
   double execution_ms = 0;
   std::string_view transaction_id;  ///< "" outside an explicit transaction
+  /// Null without PROFILE.
+  const graph_query::value& profile;
+  const graph_query::graph& data;
 };
 
 /// How a protocol encodes a result, inside the job that computes it.
@@ -32,6 +35,8 @@ struct statement_request {
   const graph_query::procedure_catalog* procedures = nullptr;
   /// For an explicit transaction.
   revocation_check is_revoked = nullptr;
+  /// Gives the next batch of IN TRANSACTIONS a deadline of its own. Null if the client has set one for the whole.
+  std::function<void()> renew_deadline = nullptr;
 };
 
 /// Checks the request under the permission class W or D.
@@ -52,15 +57,21 @@ struct execution {
   std::int64_t transaction_time = 0, statement_time = 0;
   std::string_view transaction_id = {};
   graph_query::candidate_source nearest = nullptr;
-  graph_query::batch_committer commit_batch = nullptr;
+  graph_query::batch_transactions batches = {};
+  /// Null if nobody needs to know what it reads.
+  graph_query::read_set* reads = nullptr;
+  std::uint64_t steps_max = UINT64_MAX;
 
   /// Plans again if the plan does not suit the graph. May throw `work_stopped`.
   result<graph_edit> run(graph_query::memory_graph& g, const std::shared_ptr<const graph_schema>& schema);
 
-  /// Of the last run.
-  std::size_t rows_hash = 0;
-  bool hashes_rows = false;
+  /// Of the last run. The hash covers its rows and counters, and is 0 outside an explicit transaction that may write.
+  std::size_t result_hash = 0;
+  std::uint64_t steps = 0;
 };
+
+/// For IN TRANSACTIONS in a statement that only reads.
+graph_query::batch_transactions nothing_to_commit();
 
 std::int64_t now_ns();
 

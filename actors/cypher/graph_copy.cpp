@@ -63,7 +63,7 @@ reply<std::string> run_on_graph_copy(graph_session& session, const std::string& 
 
   const auto now = now_ns();
   execution statement{session, request, *plan, now, now};
-  if (access.batches) statement.commit_batch = [](const graph_query::graph_changes&) {};
+  if (access.batches) statement.batches = nothing_to_commit();
   const auto run = [&] {
     return statement.run(*graph_query::memory_graph::fork((*version)->data), (*version)->schema);
   };

@@ -22,6 +22,8 @@ result<std::string> repeated_response(write_outcome outcome) {
                  R"({"committed":true})");
 }
 
+failure still_loading() { return failure(ec::deadline_exceeded, "The graph is still being loaded; retry"); }
+
 failure waited_too_long() {
   return failure(ec::deadline_exceeded, "The deadline passed while waiting for other writers of the graph");
 }
@@ -55,13 +57,35 @@ class proposal {
 }  // namespace
 
 growth_limit::growth_limit(const graph_session& session, const graph_query::memory_graph& g)
-    : check([&g, bytes_max = std::max<std::size_t>(g.memory_bytes(), session.graph().node_memory_bytes() / 2)] {
+    : check([&g, also = session.limits().watch,
+             bytes_max = std::max<std::size_t>(g.memory_bytes(), session.graph().node_memory_bytes() / 2)] {
         if (g.memory_bytes() > bytes_max)
           graph_query::fail(graph_query::errors::out_of_memory,
                             "The graph would take more than half of the node's memory budget");
+        (*also)();
       }),
       limits(session.limits()) {
   limits.watch = &check;
+}
+
+void graph_session::work_watch::check_stop() const {
+  if (stopped || (watcher && watcher->stopped()))
+    graph_query::fail(graph_query::errors::terminated, "The statement was stopped");
+}
+
+graph_session::graph_session(context& c, std::shared_ptr<tenant_graph> graph) : call_(&c), graph_(std::move(graph)) {
+  watch_->watcher = c.scope.watcher();
+  watch_->poll = [&watch = *watch_, &writers = graph_->writers] {
+    // A short statement ends by itself, so what a client pipelines before a RESET does not depend on timing.
+    constexpr std::uint64_t polls_of_short_work = 64;
+    if (++watch.polls > polls_of_short_work) watch.check_stop();
+    if (watch.yielding_lock && system_clock().steady_us() >= watch.yields_at_us && writers.has_waiters())
+      std::exchange(watch.yielding_lock, nullptr)->release();
+  };
+}
+
+std::string_view graph_session::key_id() const {
+  return call_->who ? std::string_view(call_->who->key_id) : std::string_view();
 }
 
 reply<graph_session> graph_session::open(context& c) {
@@ -71,7 +95,8 @@ reply<graph_session> graph_session::open(context& c) {
 }
 
 graph_query::budget_limits graph_session::limits() const {
-  return {.memory_bytes = std::min<std::size_t>(call_->config.graph.query_bytes_max, graph_->node_memory_bytes() / 4)};
+  return {.memory_bytes = std::min<std::size_t>(call_->config.graph.query_bytes_max, graph_->node_memory_bytes() / 4),
+          .watch = &watch_->poll};
 }
 
 commit_options graph_session::commit_settings() const {
@@ -83,26 +108,43 @@ commit_options graph_session::commit_settings() const {
           call_->config.cluster.enabled ? shared_entities_max : SIZE_MAX};
 }
 
+reply<graph_version_ptr> graph_session::load(writer_lock::permit loading, const graph_size& size) {
+  // The load goes on after the request's deadline, and holds the permit until it ends.
+  const auto loaded = std::make_shared<answers<graph_version_ptr>>(1);
+  auto work = [graph = graph_, loading = std::move(loading), size] { return graph->load(size); };
+  job_detail::answering job{std::move(work), owed_answer<graph_version_ptr>(loaded, 0, ec::shutting_down)};
+  if (const auto queued = call_->db.rt().submit(work_class::query, graph_->owner(), std::move(job)); !queued)
+    co_return queued.error();
+  co_await completion::wait(loaded, call_->scope.deadline_ms());
+  auto version = loaded->take_one(ec::deadline_exceeded);
+  if (!version && version.error().code == ec::deadline_exceeded) co_return still_loading();
+  co_return version;
+}
+
 reply<graph_version_ptr> graph_session::committed() {
   if (auto known = graph_->committed()) co_return known;
   const auto loading = co_await graph_->loaders.acquire(call_->scope.deadline_ms());
-  if (!loading) co_return failure(ec::deadline_exceeded, "The graph is still being loaded; retry");
+  if (!loading) co_return still_loading();
   const auto account = co_await call_->db.account(call_->scope);
   if (!account) co_return account.error();
   if (auto known = graph_->committed()) co_return known;
-  auto load = [this, &account] { return graph_->load(account->now.graph); };
   while (true) {
-    auto loaded = co_await run_in(call_->db.rt(), work_class::query, graph_->owner(), load);
+    auto loaded = co_await load(loading, account->now.graph);
     if (loaded || loaded.error().message != snapshot_task_running || call_->scope.deadline_ms() == 0) co_return loaded;
     co_await sleep_for(std::chrono::milliseconds(20));
   }
 }
 
 reply<std::string> graph_session::read(const reader& read) {
-  const auto version = co_await committed();
-  if (!version) co_return version.error();
-  const auto work = [&] { return read(*version); };
-  co_return co_await compute({}, query_phase::runtime, work);
+  // A conflict says that an embedding of that version has left the store.
+  constexpr int attempts_max = 3;
+  for (int attempt = 1;; ++attempt) {
+    const auto version = co_await committed();
+    if (!version) co_return version.error();
+    const auto work = [&] { return read(*version); };
+    auto response = co_await compute({}, query_phase::runtime, work);
+    if (response || response.error().code != ec::transaction_conflict || attempt == attempts_max) co_return response;
+  }
 }
 
 reply<void> graph_session::wait_until_committed(const tenant_graph::newest& head) {
@@ -117,7 +159,6 @@ reply<void> graph_session::wait_until_committed(const tenant_graph::newest& head
 
 reply<write_turn> graph_session::begin_write(bool settled) {
   if (auto known = all_know_newest_operations(*call_, peer_wire::graph_since); !known) co_return known.error();
-  if (!graph_->transactions.empty()) co_await graph_->transactions.end_revoked(true);
   write_turn turn;
   turn.lock = co_await graph_->writers.acquire(call_->scope.deadline_ms());
   if (!turn.lock) co_return waited_too_long();
@@ -180,6 +221,7 @@ reply<std::string> graph_session::commit(graph_commit what, writer_lock::permit 
     co_return failure(ec::transaction_conflict);
   if (code != ec::ok) co_return refusal_of(*outcome);
   if (outcome->repeated) co_return repeated_response(std::move(*outcome));
+  for (const auto& [owner, content] : what.embeddings) graph_->leave_to_store(owner, content.as_embedding());
   co_return response;
 }
 
@@ -206,73 +248,7 @@ reply<bool> graph_session::has_committed_for_good() {
   co_return outcome.has_value();
 }
 
-reply<std::string> graph_session::write_once(const editor& edit, bool settled) {
-  struct prepared {
-    std::optional<graph_commit> commit;
-    std::string response;
-  };
-  auto turn = co_await begin_write(settled);
-  if (!turn) co_return turn.error();
-  const auto& base = turn->base.version;
-  const auto work = [&]() -> result<prepared> {
-    std::shared_ptr after = graph_query::memory_graph::fork(base->data);
-    const growth_limit growth(*this, *after);
-    const graph_query::budget allowance(growth.limits);
-    auto edited = edit(*after, *base);
-    if (!edited) return edited.error();
-    growth.check();
-    if (edited->changes.empty()) return prepared{std::nullopt, std::move(edited->response)};
-    return prepared{make_commit(base, std::move(after), edited->changes, commit_settings()),
-                    std::move(edited->response)};
-  };
-  auto done = co_await compute({}, query_phase::runtime, work);
-  if (done && done->commit)
-    co_return co_await commit(std::move(*done->commit), std::move(turn->lock), std::move(done->response));
-
-  // A result or an error may show what is only proposed, or what this request itself has written the first time.
-  turn->lock.reset();
-  if (!done && done.error().code == ec::deadline_exceeded) co_return done.error();
-  if (const auto durable = co_await wait_until_committed(turn->base); !durable) co_return durable.error();
-  if (!done) co_return done.error();
-  auto earlier = co_await earlier_response();
-  if (!earlier) co_return earlier.error();
-  co_return std::move(*earlier).value_or(std::move(done->response));
-}
-
-reply<std::string> graph_session::write(const editor& edit, bool settled) {
-  constexpr int attempts_max = 8;
-  for (int attempt = 1;; ++attempt) {
-    auto response = co_await write_once(edit, settled || attempt > 1);
-    if (response || info(response.error().code).http_status >= 500) co_return response;
-    if (response.error().code == ec::transaction_conflict && attempt < attempts_max) continue;
-    // A refusal says that nothing was written, but it may be due to what this request wrote the first time.
-    auto earlier = co_await earlier_response();
-    if (!earlier) co_return earlier.error();
-    if (*earlier) co_return std::move(**earlier);
-    co_return response;
-  }
-}
-
-boost::asio::awaitable<void> graph_session::finish_rewrite() {
-  // The index exists, and the request is to say so before its deadline.
-  const auto spare_ms = call_->scope.deadline_ms() / 4;
-  while (call_->scope.deadline_ms() > spare_ms) {
-    if (const auto now = graph_->committed(); now && !now->schema->pending) co_return;
-    auto turn = co_await begin_write(true);
-    if (!turn || !turn->base.version->schema->pending) co_return;
-    const auto work = [&]() -> result<graph_commit> {
-      return make_rewrite_step(turn->base.version, commit_settings());
-    };
-    auto next = co_await compute({}, query_phase::runtime, work);
-    if (!next) co_return;
-    const auto step = "rewrite " + std::to_string(next->version->stamp);
-    std::string no_response;
-    if (const auto done = co_await commit(std::move(*next), std::move(turn->lock), no_response, step); !done) co_return;
-  }
-}
-
 reply<void> graph_session::erase_graph() {
-  co_await graph_->transactions.end_revoked(true);
   const auto lock = co_await graph_->writers.acquire(call_->scope.deadline_ms());
   if (!lock) co_return waited_too_long();
   auto command = command_of(*call_, delete_collection_op{});

@@ -1,6 +1,7 @@
 #pragma once
 // One request's use of its tenant's graph: it reads a committed version, or writes on top of the newest one (ADR 0081).
 // Lives in the request's coroutine; that coroutine, and the jobs that it awaits.
+#include <atomic>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -32,7 +33,11 @@ class graph_session {
  public:
   /// The functions run as jobs of the tenant, within its budgets. They may throw `query_error`, and may run again.
   using reader = std::function<result<std::string>(const graph_version_ptr&)>;
-  using editor = std::function<result<graph_edit>(graph_query::memory_graph&, const graph_version& base)>;
+  /// It notes in the set what it reads.
+  using editor =
+      std::function<result<graph_edit>(graph_query::memory_graph&, graph_query::read_set&, const graph_version& base)>;
+  /// Builds a commit on the newest version, or fails with TRANSACTION_CONFLICT.
+  using committer = std::function<result<graph_commit>(const graph_version_ptr& newest)>;
 
   static reply<graph_session> open(context& c);
 
@@ -40,12 +45,22 @@ class graph_session {
   tenant_graph& graph() const { return *graph_; }
   graph_query::budget_limits limits() const;
   commit_options commit_settings() const;
+  /// Of the request's key; "" without one.
+  std::string_view key_id() const;
+  /// Once it is set, long work of the request fails. Any thread.
+  std::atomic<bool>& stop_flag() const { return watch_->stopped; }
+  /// Throws `query_error` if it is set.
+  void check_stop() const { watch_->check_stop(); }
 
   /// Loads the graph if need be.
   reply<graph_version_ptr> committed();
   reply<std::string> read(const reader& read);
-  /// One transaction; returns its response. With `settled`, it builds on no version that is only proposed.
-  reply<std::string> write(const editor& edit, bool settled = false);
+  /// One transaction; returns its response.
+  reply<std::string> write(const editor& edit);
+  /// Commits work that was done without the writer lock.
+  reply<std::string> commit_on_newest(const committer& make, std::string response);
+  /// Stores the lists of floats of a graph of format 1 as embeddings, in at most so many commits.
+  boost::asio::awaitable<void> convert_embeddings(std::size_t steps_max);
   /// Completes the filling and emptying of vector indexes, as far as the request's time and the quotas allow.
   boost::asio::awaitable<void> finish_rewrite();
   reply<void> erase_graph();
@@ -77,16 +92,39 @@ class graph_session {
   reply<bool> has_committed_for_good();
 
  private:
-  graph_session(context& c, std::shared_ptr<tenant_graph> graph) : call_(&c), graph_(std::move(graph)) {}
+  /// What a budget polls. Its address stays while the session moves.
+  struct work_watch {
+    void check_stop() const;
 
-  reply<std::string> write_once(const editor& edit, bool settled);
+    std::atomic<bool> stopped = false;
+    const work_watcher* watcher = nullptr;
+    std::uint64_t polls = 0;
+    /// Released if others wait for it after `yields_at_us`. May be null.
+    writer_lock::holder* yielding_lock = nullptr;
+    std::int64_t yields_at_us = 0;
+    std::function<void()> poll;
+  };
+  struct prepared_write;
+
+  graph_session(context& c, std::shared_ptr<tenant_graph> graph);
+
+  reply<graph_version_ptr> load(writer_lock::permit loading, const graph_size& size);
+  result<prepared_write> run_edit(const editor& edit, const write_turn& turn, bool keeps_lock) const;
+  reply<std::string> write_once(const editor& edit, bool settled, bool keeps_lock);
+  /// False if no step was due, or it failed.
+  boost::asio::awaitable<bool> rewrite_step(bool (*is_due)(const graph_version&));
   /// TRANSACTION_CONFLICT if the version is abandoned.
   reply<void> wait_until_committed(const tenant_graph::newest& head);
   reply<void> create_collection();
 
   context* call_;
   std::shared_ptr<tenant_graph> graph_;
+  std::shared_ptr<work_watch> watch_ = std::make_shared<work_watch>();
 };
+
+/// The work's changes on top of `newest`; TRANSACTION_CONFLICT if something that it has read differs there. As a job.
+result<graph_commit> rebased_commit(const graph_session& session, const uncommitted_work& work,
+                                    const graph_version_ptr& newest);
 
 /// The limits of work that changes a graph: it cannot grow beyond half of the node's memory budget, indexes included.
 class growth_limit {

@@ -18,6 +18,9 @@ ec code_of(const graph_query::error_code& code, query_phase phase, bool has_text
                                      errors::invalid_relationship_pattern};
   constexpr std::array violations{errors::connected_node, errors::not_unique, errors::schema_conflict,
                                   errors::owned_index};
+  if (code == errors::terminated || code == errors::not_finalized) return ec::conflict;
+  if (code == errors::embedding_replaced) return ec::transaction_conflict;
+  if (code == errors::embedding_damaged || code == errors::store_unavailable) return ec::tenant_unavailable;
   if (code.type == errors::out_of_memory.type) return ec::query_limit_exceeded;
   if (std::ranges::count(violations, code) != 0) return ec::constraint_violation;
   if (code == errors::schema_not_found) return ec::index_not_found;
@@ -47,6 +50,7 @@ failure failure_of(const graph_query::query_error& error, std::string_view text,
     w.end_object();
   }
   w.member("type", error.code.type).member("name", error.code.name);
+  if (!error.code.reason.empty()) w.member("reason", error.code.reason);
   w.member("phase", phase == query_phase::compile ? "compile" : "runtime").end_object();
   return why;
 }

@@ -7,7 +7,7 @@ namespace waggle::ops {
 /// Returns the response in the request's format. A statement that writes has committed by then.
 reply<std::string> run_statement(graph_session& session, const statement_request& request, const class_check& may);
 
-/// Commits each batch of `CALL { } IN TRANSACTIONS` as it ends, and keeps other writers out until the last one.
+/// Commits each batch of `CALL { } IN TRANSACTIONS` as it ends. Other writers go on meanwhile.
 reply<std::string> run_in_batches(graph_session& session, execution& statement);
 
 }  // namespace waggle::ops

@@ -2,8 +2,9 @@
 
 #include <algorithm>
 
-#include "actors/cypher/vector_candidates.hpp"
+#include "actors/cypher/replay.hpp"
 #include "base/uuid.hpp"
+#include "graph_query/store/tracking_graph.hpp"
 #include "storage/graph/commit.hpp"
 
 namespace waggle::ops {
@@ -30,114 +31,83 @@ class borrowed_transaction {
   transaction_ptr taken_;
 };
 
-std::string key_id_of(const graph_session& session) { return session.call().who ? session.call().who->key_id : ""; }
-
 result<transaction_ptr> take_transaction(graph_session& session, const std::string& id) {
-  return session.graph().transactions.take(id, key_id_of(session), system_clock().steady_us());
+  return session.graph().transactions.take(id, std::string(session.key_id()), system_clock().steady_us());
 }
 
-/// Keeps what is needed to run a reading statement again, within bounds.
-void note_read(open_transaction& tx, const execution& ran) {
-  constexpr std::size_t reads_max = 64, read_bytes_max = 1 << 20;
-  tx.read_bytes += ran.request.text.size() + ran.request.parameters.weight();
-  if (tx.reads.size() == reads_max || tx.read_bytes > read_bytes_max) tx.reads_are_complete = false;
-  if (!tx.reads_are_complete) return tx.reads.clear();
-  tx.reads.emplace_back([request = ran.request, times = std::pair(ran.transaction_time, ran.statement_time),
-                         limits = ran.session.limits(), hash = ran.rows_hash](const graph_version& newer) {
-    const auto g = graph_query::memory_graph::fork(newer.data);
-    std::string rows;
-    const auto take_row = [&](std::span<const graph_query::value> row) {
-      const auto before = rows.size();
-      request.format.append_row(rows, *g, row);
-      graph_query::budget::charge(rows.size() - before);
-      return true;
-    };
-    try {
-      graph_query::statement(request.text, *g, *request.procedures, limits)
-          .run(*g, request.parameters, {limits, times.first, times.second, nullptr}, take_row);
-    } catch (const graph_query::query_error&) {
-      return false;
-    }
-    return std::hash<std::string>{}(rows) == hash;
-  });
-}
-
-reply<void> become_writer(graph_session& session, open_transaction& tx) {
-  auto turn = co_await session.begin_write(true);
-  if (!turn) co_return turn.error();
-  const auto& newest = turn->base.version;
-  if (newest->stamp != tx.base->stamp) {
-    const auto work = [&]() -> result<void> {
-      if (tx.reads_are_complete && std::ranges::all_of(tx.reads, [&](const auto& same) { return same(*newest); }))
-        return {};
-      return failure(ec::transaction_conflict);
-    };
-    if (const auto valid = co_await session.compute({}, query_phase::runtime, work); !valid) co_return valid;
-  }
-  tx.reads.clear();
-  tx.lock = std::move(turn->lock);
-  tx.base = newest;
-  tx.data = newest->data;
-  co_return result<void>();
-}
-
-result<void> add_changes(const graph_session& session, open_transaction& tx, const graph_query::graph_changes& more) {
-  constexpr std::size_t change_bytes = 256;
-  auto& all = tx.changes;
-  all.nodes.insert(all.nodes.end(), more.nodes.begin(), more.nodes.end());
-  all.relationships.insert(all.relationships.end(), more.relationships.begin(), more.relationships.end());
-  all.indexes = all.indexes || more.indexes;
-  const auto before = tx.base->data->memory_bytes();
-  const auto grown = more.indexes ? 0 : std::max(tx.data->memory_bytes(), before) - before;
+result<void> charge_memory(const graph_session& session, open_transaction& tx) {
+  constexpr std::size_t change_bytes = 128;
+  const auto& [base, data, changes, reads] = tx.work;
+  const auto before = base->data->memory_bytes();
+  const auto grown = std::max(data->memory_bytes(), before) - before;
+  const auto changed = change_bytes * (changes.nodes.size() + changes.relationships.size());
   const auto bytes_max = session.limits().memory_bytes;
-  if (std::max(grown, change_bytes * (all.nodes.size() + all.relationships.size())) <= bytes_max) return {};
-  return failure(ec::query_limit_exceeded,
-                 "The transaction's changes need more than " + std::to_string(bytes_max) + " bytes; commit earlier");
+  if (std::max(changes.indexes ? 0 : grown, changed) + changes.embedding_bytes > bytes_max)
+    return failure(ec::query_limit_exceeded,
+                   "The transaction's changes need more than " + std::to_string(bytes_max) + " bytes; commit earlier");
+  return tx.memory.try_resize(std::max(grown, changed) + changes.embedding_bytes + reads.bytes() + tx.statement_bytes);
 }
 
 reply<std::string> run_in_transaction(graph_session& session, open_transaction& tx, const statement_request& request,
                                       const class_check& may) {
   tx.is_revoked = request.is_revoked;
-  const auto schema = [&tx] { return tx.changes.indexes ? nullptr : tx.base->schema; };
-  const auto plan = co_await prepare(session, request, *tx.data, schema());
+  auto& work = tx.work;
+  const auto schema = work.changes.indexes ? nullptr : work.base->schema;
+  const auto plan = co_await prepare(session, request, *work.data, schema);
   if (!plan) co_return plan.error();
   const auto access = (*plan)->compiled.access();
   if (const auto allowed = check_access(access, tx.read_only || request.read_only, may); !allowed)
     co_return allowed.error();
-  if (changes_graph(access) && !tx.lock)
-    if (const auto writing = co_await become_writer(session, tx); !writing) co_return writing.error();
 
   execution statement{session, request, *plan, tx.began_ns, now_ns(), tx.id};
-  statement.hashes_rows = !tx.lock && !tx.read_only;
-  // The engine has only the newest vectors, so an older snapshot is scanned.
-  result<reader_ptr> points = reader_ptr();
-  if (access.vector_search && tx.base == session.graph().committed())
-    points = co_await open_vector_indexes(session, *tx.base);
-  if (!points) co_return points.error();
-  if (*points) statement.nearest = vector_candidates{**points, *tx.base, tx.changes};
+  if (!tx.read_only) statement.reads = &work.reads;
+  result<vector_indexes> indexes = vector_indexes();
+  if (access.vector_search) indexes = co_await open_vector_indexes(session, *work.base);
+  if (!indexes) co_return indexes.error();
   if (access.vector_search) session.call().scope.saw_results(0, 0);
 
   std::shared_ptr<graph_query::memory_graph> after;
-  const auto work = [&] {
-    after = graph_query::memory_graph::fork(tx.data);
-    return statement.run(*after, schema());
+  const auto job = [&] {
+    statement.nearest = indexes->candidates_for(*work.data);
+    after = graph_query::memory_graph::fork(work.data);
+    return statement.run(*after, schema);
   };
-  auto done = co_await session.compute(request.text, query_phase::runtime, work);
+  auto done = co_await session.compute(request.text, query_phase::runtime, job);
   if (!done) co_return done.error();
-  if (statement.hashes_rows) note_read(tx, statement);
+  if (tx.read_only) co_return std::move(done->response);
+  keep_for_replay(tx, statement);
+  tx.access.vector_search = tx.access.vector_search || access.vector_search;
   if (changes_graph(access)) {
-    tx.data = std::move(after);
+    work.data = std::move(after);
     tx.access.writes = tx.access.writes || access.writes;
     tx.access.deletes = tx.access.deletes || access.deletes;
     tx.access.schema = tx.access.schema || access.schema;
-    if (const auto fits = add_changes(session, tx, done->changes); !fits) co_return fits.error();
+    add_changes(work.changes, done->changes);
   }
+  if (const auto fits = charge_memory(session, tx); !fits) co_return fits.error();
   co_return std::move(done->response);
 }
 
-void sort_ids(std::vector<graph_query::entity_id>& ids) {
-  std::ranges::sort(ids);
-  ids.erase(std::ranges::unique(ids).begin(), ids.end());
+reply<void> commit_changes(graph_session& session, open_transaction& tx) {
+  auto& work = tx.work;
+  result<vector_indexes> indexes = vector_indexes();
+  if (tx.access.vector_search && !tx.statements.empty()) indexes = co_await open_vector_indexes(session, *work.base);
+  if (!indexes) co_return indexes.error();
+  const graph_session::committer make = [&](const graph_version_ptr& newest) {
+    sort_changes(work.changes);
+    if (tx.access.deletes) {
+      const auto own = graph_query::memory_graph::fork(work.data);
+      graph_query::check_deleted_nodes(graph_query::tracking_graph(*own, work.reads), work.changes);
+    }
+    auto rebased = rebased_commit(session, work, newest);
+    if (rebased) return rebased;
+    return replay(session, tx, *indexes, newest);
+  };
+  std::string response = "committed";
+  const auto done = co_await session.commit_on_newest(make, std::move(response));
+  if (!done) co_return done.error();
+  co_await session.convert_embeddings(1);
+  co_return result<void>();
 }
 
 }  // namespace
@@ -146,19 +116,19 @@ reply<std::string> begin_transaction(graph_session& session, const statement_req
                                      std::optional<std::int64_t> timeout_ms) {
   auto version = co_await session.committed();
   if (!version) co_return version.error();
-  auto tx = std::make_unique<open_transaction>();
+  auto tx = std::make_unique<open_transaction>(session.graph().node_memory(), session.graph().pending_bytes);
   tx->id = new_uuid_v4();
-  tx->key_id = key_id_of(session);
+  tx->key_id = session.key_id();
   tx->read_only = first.read_only;
   tx->began_ns = now_ns();
   tx->began_us = system_clock().steady_us();
   if (timeout_ms) tx->ends_us = tx->began_us + 1000 * *timeout_ms;
   tx->idle_us_max = std::int64_t{1'000'000} * session.call().config.graph.transaction_idle_seconds;
-  tx->base = std::move(*version);
-  tx->data = tx->base->data;
+  tx->work.base = std::move(*version);
+  tx->work.data = tx->work.base->data;
   auto& table = session.graph().transactions;
   if (!table.open(tx->id)) {
-    co_await table.end_revoked(false);
+    co_await table.end_revoked();
     if (const auto room = table.open(tx->id); !room) co_return room.error();
   }
   borrowed_transaction borrowed(table, std::move(tx));
@@ -201,21 +171,17 @@ reply<void> commit_transaction(graph_session& session, const std::string& id, co
   auto& tx = **taken;
   session.graph().transactions.close(id);
   if (const auto allowed = check_access(tx.access, false, may); !allowed) co_return allowed;
-  if (!tx.changes.empty()) {
-    const auto work = [&]() -> result<graph_commit> {
-      sort_ids(tx.changes.nodes);
-      sort_ids(tx.changes.relationships);
-      return make_commit(tx.base, tx.data, tx.changes, session.commit_settings());
-    };
-    auto what = co_await session.compute({}, query_phase::runtime, work);
-    if (!what) co_return what.error();
-    std::string response = "committed";
-    const auto done = co_await session.commit(std::move(*what), tx.lock, std::move(response));
-    if (!done) co_return done.error();
-  }
-  tx.lock.reset();
+  if (!tx.work.changes.empty())
+    if (const auto done = co_await commit_changes(session, tx); !done) co_return done;
   if (tx.access.schema) co_await session.finish_rewrite();
   co_return result<void>();
+}
+
+result<void> keep_transaction_alive(graph_session& session, const std::string& id) {
+  auto taken = take_transaction(session, id);
+  if (!taken) return taken.error();
+  borrowed_transaction(session.graph().transactions, std::move(*taken)).keep();
+  return {};
 }
 
 result<void> roll_back_transaction(graph_session& session, const std::string& id) {

@@ -1,6 +1,6 @@
 #pragma once
-// Explicit transactions, which span requests. One reads a snapshot, and takes the writer lock with its first writing
-// statement. If the graph has changed by then, it goes on only if its earlier statements still have the same results.
+// Explicit transactions, which span requests. One reads and changes a snapshot, holds no lock, and commits if nothing
+// that it has read has changed since.
 #include <optional>
 
 #include "actors/cypher/execution.hpp"
@@ -14,6 +14,8 @@ reply<std::string> continue_transaction(graph_session& session, const std::strin
                                         const class_check& may);
 
 reply<void> commit_transaction(graph_session& session, const std::string& id, const class_check& may);
+/// Starts its idle time again.
+result<void> keep_transaction_alive(graph_session& session, const std::string& id);
 result<void> roll_back_transaction(graph_session& session, const std::string& id);
 
 }  // namespace waggle::ops

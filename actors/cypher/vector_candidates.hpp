@@ -1,24 +1,21 @@
 #pragma once
 // Searches the named vectors that hold a graph's vector indexes. Any thread.
-#include <cstdint>
-
 #include "actors/cypher/graph_session.hpp"
 
 namespace waggle::ops {
 
-/// The graph's collection with its shard loaded. Null if no vector index of that version is filled.
-reply<reader_ptr> open_vector_indexes(graph_session& session, const graph_version& version);
+struct vector_indexes {
+  /// The graph's collection with its shard loaded. Null if it cannot be searched, and statements scan.
+  reader_ptr points;
+  /// The version whose vectors it has.
+  graph_version_ptr indexed;
 
-/// A `graph_query::candidate_source`.
-struct vector_candidates {
-  const collection_reader& points;
-  /// The committed version that the statement builds on.
-  const graph_version& base;
-  /// What its transaction has changed since.
-  const graph_query::graph_changes& changed;
-
-  bool operator()(const graph_query::index_definition& index, std::span<const float> query, std::size_t k,
-                  std::vector<graph_query::entity_id>& candidates) const;
+  /// For a statement that starts from `seen`, which may be older or newer. Both outlive the result. In a job; it may
+  /// throw `work_stopped`.
+  graph_query::candidate_source candidates_for(const graph_query::memory_graph& seen) const;
 };
+
+/// Without points if no vector index of that version is filled.
+reply<vector_indexes> open_vector_indexes(graph_session& session, const graph_version& version);
 
 }  // namespace waggle::ops

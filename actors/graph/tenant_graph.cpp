@@ -14,7 +14,11 @@ std::uint64_t memory_of(const graph_version_ptr& version) { return version ? ver
 }  // namespace
 
 tenant_graph::tenant_graph(node_services& node, const tenant_context& who)
-    : node_(node), budget_(*node.memory), who_(who), resized_(node.index.resized) {}
+    : node_(node),
+      budget_(*node.memory),
+      who_(who),
+      embeddings_(stored_embeddings(node.kv, who)),
+      resized_(node.index.resized) {}
 
 tenant_graph::~tenant_graph() {
   charge_.resize(0);
@@ -99,6 +103,10 @@ void tenant_graph::settle(const graph_version& version, bool in_doubt) {
   });
 }
 
+void tenant_graph::leave_to_store(entity_key owner, const graph_query::embedding& stored) const {
+  stored.leave_to(embedding_source(embeddings_, owner, stored.shape));
+}
+
 result<std::optional<remembered_outcome>> tenant_graph::remembered(std::string_view request_key) const {
   std::string bytes;
   const auto key = tenant_keyspace(who_).request_record(request_id_of(owner(), request_key));
@@ -117,16 +125,14 @@ tenant_graph::memory_state tenant_graph::memory() {
 }
 
 void tenant_graph::expire(bool pressure) {
-  constexpr std::int64_t blocking_idle_us_max = 5'000'000, old_version_us_max = 1'000'000;
+  constexpr std::int64_t old_version_us_max = 1'000'000;
   // This also frees a version that another leader or a restore has replaced.
   const auto current = observed([this](bool, auto&) { return chain_.committed().get(); });
   const auto now_us = node_.time.steady_us();
-  const bool contended = writers.has_waiters();
   transactions.expire([&](const open_transaction& one) {
     const auto idle_us = now_us - one.used_us;
     return now_us >= one.ends_us || idle_us > one.idle_us_max ||
-           (one.lock && contended && idle_us > blocking_idle_us_max) ||
-           (pressure && one.base.get() != current && now_us - one.began_us > old_version_us_max);
+           (pressure && one.work.base.get() != current && now_us - one.began_us > old_version_us_max);
   });
   const auto idle_ms_max = std::int64_t{1000} * node_.idle_hibernate_seconds;
   if (current && idle_ms_max > 0 && memory().idle_ms > idle_ms_max && transactions.empty()) unload();

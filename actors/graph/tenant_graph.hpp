@@ -8,6 +8,7 @@
 #include <optional>
 
 #include "actors/graph/plan_cache.hpp"
+#include "actors/graph/running_statements.hpp"
 #include "actors/graph/transaction_table.hpp"
 #include "actors/graph/version_chain.hpp"
 #include "actors/graph/writer_lock.hpp"
@@ -15,6 +16,7 @@
 #include "base/memory_budget.hpp"
 #include "base/tenant_context.hpp"
 #include "storage/apply/tenant_record.hpp"
+#include "storage/graph/embedding_points.hpp"
 
 namespace waggle {
 
@@ -41,6 +43,8 @@ class tenant_graph {
   /// 429 if the node has no memory for it.
   result<void> propose(const graph_version& base, graph_version_ptr version);
   void settle(const graph_version& version, bool in_doubt);
+  /// Frees the numbers of an embedding that the store has now.
+  void leave_to_store(entity_key owner, const graph_query::embedding& stored) const;
   /// What the log remembers of the request with this idempotency key. Blocking.
   result<std::optional<remembered_outcome>> remembered(std::string_view request_key) const;
 
@@ -59,7 +63,10 @@ class tenant_graph {
 
   writer_lock writers, loaders, copy_readers;
   plan_cache plans;
+  /// See `pending_memory`.
+  std::atomic<std::uint64_t> pending_bytes = 0;
   transaction_table transactions;
+  running_statements running;
   /// Notified when a proposed version is committed or abandoned.
   async_event settled;
 
@@ -73,6 +80,7 @@ class tenant_graph {
   node_services& node_;
   memory_budget& budget_;
   const tenant_context who_;
+  const embedding_reader_ptr embeddings_;
   const std::function<void(const tenant_id&, std::int64_t)> resized_;
   std::int64_t reported_bytes_ = 0;
   std::mutex lock_;

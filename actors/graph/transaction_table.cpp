@@ -44,12 +44,12 @@ void transaction_table::expire(const std::function<bool(const open_transaction&)
   }
 }
 
-boost::asio::awaitable<void> transaction_table::end_revoked(bool only_writer) {
+boost::asio::awaitable<void> transaction_table::end_revoked() {
   std::vector<std::pair<std::string, revocation_check>> checks;
   {
     const std::lock_guard guard(lock_);
     for (const auto& [id, one] : by_id_)
-      if (one && one->is_revoked && (one->lock || !only_writer)) checks.emplace_back(id, one->is_revoked);
+      if (one && one->is_revoked) checks.emplace_back(id, one->is_revoked);
   }
   for (const auto& check : checks) {
     const bool revoked = co_await check.second();

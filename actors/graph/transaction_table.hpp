@@ -1,5 +1,6 @@
 #pragma once
 // One tenant's open explicit transactions. A request takes one out, and puts it back if it goes on. Any thread.
+#include <boost/asio/awaitable.hpp>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -8,17 +9,22 @@
 #include <string>
 #include <vector>
 
-#include "actors/graph/writer_lock.hpp"
+#include "actors/graph/pending_memory.hpp"
+#include "actors/graph/uncommitted_work.hpp"
 #include "graph_query/access_needs.hpp"
-#include "graph_query/store/writer.hpp"
-#include "storage/graph/version.hpp"
 
 namespace waggle {
 
 /// Whether a request's credential has been revoked since. Keep the function until it has answered.
 using revocation_check = std::function<boost::asio::awaitable<bool>()>;
 
+namespace ops {
+struct past_statement;
+}  // namespace ops
+
 struct open_transaction {
+  open_transaction(memory_budget& budget, std::atomic<std::uint64_t>& of_tenant) : memory(budget, of_tenant) {}
+
   std::string id;
   std::string key_id;           ///< of whoever began it; no other key finds it
   revocation_check is_revoked;  ///< of its last request; may be null
@@ -27,19 +33,14 @@ struct open_transaction {
   /// On the steady clock.
   std::int64_t began_us = 0, ends_us = INT64_MAX, used_us = 0, idle_us_max = 0;
 
-  graph_version_ptr base;
-  /// With its own changes.
-  std::shared_ptr<const graph_query::memory_graph> data;
-  /// Unsorted, and an id may be repeated.
-  graph_query::graph_changes changes;
-  /// Held from its first writing statement on.
-  writer_lock::permit lock;
+  /// Until the commit, its changes are unsorted, and an id may be repeated.
+  uncommitted_work work;
   graph_query::access_needs access;
+  pending_memory memory;
 
-  /// Each says whether a statement that ran before the first write has the same result on another version.
-  std::vector<std::function<bool(const graph_version&)>> reads;
-  std::size_t read_bytes = 0;
-  bool reads_are_complete = true;
+  /// All of its statements, or none once they are too many to be run again.
+  std::vector<std::shared_ptr<const ops::past_statement>> statements;
+  std::uint64_t statement_count = 0, statement_bytes = 0, statement_steps = 0;
 
   /// For a repetition of its last request.
   std::string last_request_key, last_response;
@@ -58,8 +59,8 @@ class transaction_table {
 
   /// Rolls back those that no request has, and for which `is_due` holds.
   void expire(const std::function<bool(const open_transaction&)>& is_due);
-  /// Rolls back those whose credential has been revoked: among all, or only the one that holds the writer lock.
-  boost::asio::awaitable<void> end_revoked(bool only_writer);
+  /// Rolls back those whose credential has been revoked.
+  boost::asio::awaitable<void> end_revoked();
   bool empty() const;
 
  private:

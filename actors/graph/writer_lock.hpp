@@ -27,6 +27,7 @@ class writer_lock {
     holder& operator=(const holder&) = delete;
     /// Any thread, any number of times.
     void release();
+    bool is_released() const { return released_; }
 
    private:
     std::shared_ptr<state> state_;

@@ -1,6 +1,9 @@
 #include "net/bolt/connection.hpp"
 
+#include <poll.h>
+
 #include <algorithm>
+#include <array>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/redirect_error.hpp>
@@ -18,6 +21,7 @@
 #include "base/uuid.hpp"
 #include "net/bolt/media_type.hpp"
 #include "net/bolt/session.hpp"
+#include "net/bolt/statement_stopper.hpp"
 #include "net/http/error_body.hpp"
 #include "net/http/exchange.hpp"
 #include "net/http/protocol_header.hpp"
@@ -37,6 +41,10 @@ constexpr std::int64_t idle_ms_max = 2 * 3600 * 1000;
 constexpr std::int64_t unread_result_ms_max = 10 * 60 * 1000;
 /// A driver does not notice that a pooled connection has ended, so a drain cannot wait for it to close.
 constexpr std::int64_t drain_linger_ms = 250;
+/// During a call, the socket is looked at so often.
+constexpr std::int64_t watch_every_ms = 100;
+/// So many bytes can be written without waiting whenever a socket is writable.
+constexpr std::size_t small_write_bytes = 1024;
 
 std::int64_t in_ms(std::int64_t ms) { return steady_now_us() + ms * 1000; }
 std::int64_t now_ms() { return steady_now_us() / 1000; }
@@ -51,6 +59,7 @@ class bolt_connection final : public connection, private exchange, private http_
   bolt_connection(std::shared_ptr<shard> home, tcp_socket socket, const asio::ip::address& peer,
                   std::shared_ptr<asio::ssl::context> tls, session_options options)
       : exchange(std::move(home), tls != nullptr),
+        peer_(peer),
         tls_context_(std::move(tls)),
         socket_(std::move(socket)),
         session_(std::move(options)) {
@@ -69,7 +78,8 @@ class bolt_connection final : public connection, private exchange, private http_
       if (step == session::step::call) {
         if (home_->stopped) co_return;
         // Replies are gathered into one write, but none waits for more than one request.
-        if (std::exchange(reply_waits_, true) && !flush_at_once()) co_await flush();
+        const bool is_due = std::exchange(reply_waits_, true) || session_.output().size() > small_write_bytes;
+        if (is_due && !flush_at_once()) co_await flush();
         co_await call_route();
         continue;
       }
@@ -90,7 +100,7 @@ class bolt_connection final : public connection, private exchange, private http_
 
   // ---- the shard's side
 
-  void expire() override { abort(); }
+  void expire() override { watches_call_ ? watch_call() : abort(); }
 
   void begin_drain() override {
     if (!waits_for_client_) return;
@@ -100,7 +110,7 @@ class bolt_connection final : public connection, private exchange, private http_
 
   void abort() override {
     broken_ = true;
-    deadline_us = no_deadline;
+    if (!watches_call_) deadline_us = no_deadline;
     error_code ignored;
     std::ignore = socket_.close(ignored);
   }
@@ -144,6 +154,7 @@ class bolt_connection final : public connection, private exchange, private http_
   /// Only when `input_` is used up.
   asio::awaitable<void> receive(std::int64_t due_us) {
     if (due_us == logon_due_us_ && steady_now_us() >= due_us) co_return abort();
+    std::string().swap(ahead_);
     if (session_.is_inside_message())
       in_.widen(message_buffer_bytes);
     else
@@ -207,6 +218,52 @@ class bolt_connection final : public connection, private exchange, private http_
                                        asio::redirect_error(asio::use_awaitable, ended));
   }
 
+  // ---- during a call, nothing waits for the socket
+
+  void begin_watching() {
+    watches_call_ = session_.is_running() || session_.is_committing();
+    if (!watches_call_) return;
+    deadline_us = in_ms(watch_every_ms);
+    noop_due_us_ = in_ms(1000 * receive_timeout_seconds / 6);
+  }
+
+  void watch_call() {
+    if (!broken_) read_ahead();
+    if (!broken_ && steady_now_us() >= noop_due_us_) send_noop();
+    deadline_us = in_ms(watch_every_ms);
+    if (!session_.is_running()) return;
+    if (!stopper_ && (broken_ || input_has_ended_ || session::has_reset(input_)))
+      stopper_ = std::make_shared<statement_stopper>(home_, peer_, request_);
+    if (stopper_) stopper_->send();
+  }
+
+  void read_ahead() {
+    std::array<char, resting_buffer_bytes> piece{};
+    while (!input_has_ended_ && input_.size() < message_buffer_bytes) {
+      error_code failed;
+      const auto buffer = asio::buffer(piece);
+      const auto bytes = tls_stream_ ? tls_stream_->read_some(buffer, failed) : socket_.read_some(buffer, failed);
+      if (failed == asio::error::would_block) return;
+      input_has_ended_ = failed.failed();
+      home_->bytes_in.add(bytes);
+      ahead_ = std::string(input_).append(piece.data(), bytes);
+      input_ = ahead_;
+    }
+  }
+
+  /// Tells the driver that the node is still there.
+  void send_noop() {
+    pollfd socket{socket_.native_handle(), POLLOUT, 0};
+    if (::poll(&socket, 1, 0) != 1) return;
+    noop_due_us_ = in_ms(1000 * receive_timeout_seconds / 6);
+    auto& out = session_.output();
+    append_chunk_header(out, 0);
+    error_code failed;
+    sent(tls_stream_ ? asio::write(*tls_stream_, asio::buffer(out), failed)
+                     : asio::write(socket_, asio::buffer(out), failed));
+    if (failed) abort();
+  }
+
   // ---- the routes
 
   void prepare_request() {
@@ -234,11 +291,16 @@ class bolt_connection final : public connection, private exchange, private http_
     http_response response;
     if (check_head() == outcome::ready) {
       home_->in_flight.add(1);
+      if (!session_.request().body_follows) begin_watching();
       try {
         response = co_await home_->handler.handle(request_);
       } catch (const std::exception& e) {
         response = fault(e.what());
       }
+      watches_call_ = false;
+      deadline_us = no_deadline;
+      if (stopper_) co_await stopper_->wait_until_answered();
+      stopper_.reset();
       home_->in_flight.subtract(1);
     } else {
       response = error_response(refusal_, request_.correlation_id);
@@ -254,7 +316,7 @@ class bolt_connection final : public connection, private exchange, private http_
     if (session_.is_authenticated()) logon_due_us_ = no_deadline;
   }
 
-  /// Rows leave without a request. While a result is open, `request_` is the last RUN.
+  /// Rows leave without a request. While a result is open, `request_` is the last call.
   asio::awaitable<void> recheck_key() {
     const auto valid = co_await home_->handler.recheck_credential(request_);
     if (valid) co_return;
@@ -280,6 +342,7 @@ class bolt_connection final : public connection, private exchange, private http_
       if (step == session::body_step::refused) co_return failure(ec::bad_request);
       if (step == session::body_step::complete) {
         take_body();
+        begin_watching();
         co_return result<void>();
       }
       if (step == session::body_step::yield) {
@@ -310,23 +373,29 @@ class bolt_connection final : public connection, private exchange, private http_
     co_return room;
   }
 
+  const asio::ip::address peer_;
   const std::shared_ptr<asio::ssl::context> tls_context_;
   tcp_socket socket_;
   std::optional<asio::ssl::stream<tcp_socket&>> tls_stream_;
   session session_;
   read_buffer in_{resting_buffer_bytes};
-  std::string_view input_;  ///< in `in_`, and not yet read by the session
+  std::string ahead_;       ///< read during a call
+  std::string_view input_;  ///< in `in_` or `ahead_`, and not yet read by the session
   transfer_pace result_pace_;
-  std::int64_t logon_due_us_ = no_deadline;
+  std::shared_ptr<statement_stopper> stopper_;
+  std::int64_t logon_due_us_ = no_deadline, noop_due_us_ = no_deadline;
+  bool watches_call_ = false, input_has_ended_ = false;
   bool broken_ = false, waits_for_client_ = false, reply_waits_ = false;
 };
 
 }  // namespace
 
-listener_protocol protocol_for(std::string agent, std::string advertised_address) {
+listener_protocol protocol_for(std::string agent, std::string advertised_address,
+                               std::int64_t transaction_idle_seconds) {
   session_options common;
   common.agent = std::move(agent);
   common.advertised_address = std::move(advertised_address);
+  common.keep_alive_ms = 1000 * transaction_idle_seconds / 4;
   common.small_message_bytes_max = request_memory::free_bytes;
   return [common](std::shared_ptr<shard> home, tcp_socket socket, const asio::ip::address& peer,
                   std::shared_ptr<asio::ssl::context> tls) {

@@ -9,6 +9,6 @@ bolt_session_lib = static_library('waggle_bolt_session',
   include_directories: root_inc, dependencies: packstream_dep)
 bolt_session_dep = declare_dependency(link_with: bolt_session_lib, dependencies: packstream_dep)
 bolt_lib = static_library('waggle_bolt',
-  custom_target(kwargs: async_unit, output: 'bolt.unity.cpp', input: ['connection.cpp']),
+  custom_target(kwargs: async_unit, output: 'bolt.unity.cpp', input: ['connection.cpp', 'statement_stopper.cpp']),
   include_directories: root_inc, dependencies: [bolt_session_dep, net_http_dep])
 bolt_dep = declare_dependency(link_with: bolt_lib, dependencies: [bolt_session_dep, net_http_dep])

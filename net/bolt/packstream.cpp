@@ -1,5 +1,6 @@
 #include "net/bolt/packstream.hpp"
 
+#include <array>
 #include <bit>
 #include <charconv>
 #include <cstdint>
@@ -10,6 +11,7 @@
 #include "graph_query/budget.hpp"
 #include "graph_query/error.hpp"
 #include "graph_query/limits.hpp"
+#include "graph_query/store/embedding.hpp"
 #include "graph_query/temporal/calendar.hpp"
 #include "graph_query/temporal/duration.hpp"
 #include "graph_query/temporal/timeline.hpp"
@@ -53,6 +55,9 @@ class value_packer {
       case gq::value_type::relationship: relationship(v); break;
       case gq::value_type::path: path(v.as_list()); break;
       case gq::value_type::duration: duration(v.as_duration()); break;
+      case gq::value_type::point: point(v.as_point()); break;
+      case gq::value_type::bytes: wire_.bytes(v.as_string()); break;
+      case gq::value_type::embedding: embedding(v); break;
       case gq::value_type::date:
       case gq::value_type::local_time:
       case gq::value_type::time:
@@ -146,6 +151,19 @@ class value_packer {
     }
   }
 
+  void point(const gq::spatial_point& p) {
+    const auto size = static_cast<std::uint8_t>(p.coordinates().size());
+    wire_.structure(size == 2 ? tag::point_2d : tag::point_3d, 1 + size).integer(p.system().srid);
+    for (const auto coordinate : p.coordinates()) wire_.floating(coordinate);
+  }
+
+  void embedding(const gq::value& stored) {
+    std::vector<double> numbers;
+    gq::read_numbers(stored, numbers);
+    wire_.list(numbers.size());
+    for (const auto number : numbers) wire_.floating(number);
+  }
+
   void duration(const gq::duration& d) {
     wire_.structure(tag::duration, 4).integer(d.months).integer(d.days).integer(d.seconds).integer(d.nanos);
   }
@@ -201,7 +219,7 @@ class value_unpacker {
       case item_kind::structure: return structure(found);
       case item_kind::bytes: break;
     }
-    throw malformed("byte arrays are not supported; send a string or a list of integers");
+    return gq::value::bytes(std::string(found.text));
   }
 
   static std::size_t deeper(std::size_t depth) {
@@ -235,7 +253,7 @@ class value_unpacker {
 
   gq::value structure(const item& header) {
     const auto fields = [&](std::int64_t count) {
-      if (header.number != count) throw malformed("a temporal value has the wrong number of fields");
+      if (header.number != count) throw malformed("a temporal value or a point has the wrong number of fields");
     };
     switch (header.tag) {
       case tag::date:
@@ -253,8 +271,8 @@ class value_unpacker {
         return gq::value::of(gq::at_instant(at, header.tag == tag::offset_datetime ? fixed_zone() : named_zone()));
       }
       case tag::duration: fields(4); return duration();
-      case tag::point_2d:
-      case tag::point_3d: throw malformed("points are not supported; send a list of coordinates");
+      case tag::point_2d: fields(3); return point(2);
+      case tag::point_3d: fields(4); return point(3);
       case tag::node:
       case tag::relationship:
       case tag::path_relationship:
@@ -283,6 +301,14 @@ class value_unpacker {
     const auto name = wire_.string("a time zone");
     if (name.empty() || name.size() > 64) throw malformed("a time zone must be a name such as Europe/Paris");
     return {0, std::string(name)};
+  }
+
+  gq::value point(std::size_t dimensions) {
+    const auto srid = wire_.integer("srid");
+    std::array<double, 3> all{};
+    const auto coordinates = std::span(all).first(dimensions);
+    for (auto& one : coordinates) one = std::bit_cast<double>(wire_.expect(item_kind::floating, "a coordinate").number);
+    return gq::value::of(gq::spatial_point(srid, coordinates));
   }
 
   gq::value duration() {

@@ -51,6 +51,8 @@ result_stream::result_stream(std::int64_t qid, std::string body, std::shared_ptr
       summary_.type = rows_.string(key);
     else if (key == "stats")
       summary_.packed_counters = read_counters(rows_);
+    else if (key == "profile")
+      summary_.packed_profile = rows_.skip();
     else if (key == "transaction_id")
       summary_.transaction_id = rows_.string(key);
     else

@@ -20,6 +20,7 @@ struct result_summary {
   std::string_view packed_columns;
   std::string_view type;
   std::string_view transaction_id;
+  std::string_view packed_profile;  ///< empty without PROFILE
   std::int64_t execution_ms = 0;
   /// Bolt's map of the counters that are not zero; empty if all are.
   std::string packed_counters;

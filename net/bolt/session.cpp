@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/text_out.hpp"
+#include "graph_query/values/unicode.hpp"
 
 namespace waggle::bolt {
 namespace {
@@ -30,7 +31,10 @@ refusal overdue() { return {status::timed_out, "DEADLINE_EXCEEDED", "The transac
 std::optional<refusal> check(const transaction_options& options) {
   if (options.impersonates)
     return refusal{status::forbidden, "FORBIDDEN", "Impersonation is not supported; log on with the tenant's API key"};
-  if (options.database.empty() || options.database == default_database || options.database == "waggle") return {};
+  const auto is = [&options](std::string_view name) {
+    return graph_query::equal_ignoring_case(options.database, name);
+  };
+  if (is("") || is(default_database) || is("waggle")) return {};
   return refusal{status::database_not_found, "VALIDATION_ERROR",
                  "There is no database '" + std::string(options.database) +
                      "'. A tenant has one graph; name neo4j, waggle or no database"};
@@ -50,12 +54,25 @@ auto session::advance(std::string_view& input, std::int64_t now_ms) -> step {
     if (call_ != call::none) return step::call;
     if (state_ == state::closed) return step::close;
     if (out_.size() >= result_stream::slice_bytes) return step::write;
-    if (pull_) {
+    if (pull_ && !transaction_.id.empty() && now_ms_ - transaction_.used_ms >= options_.keep_alive_ms) {
+      start(call::keep_alive, "POST", "/cypher/transactions", false);
+      request_.target += "/keep-alive";
+    } else if (pull_) {
       if (!continue_pull()) return step::write;
     } else if (!(state_ == state::handshake ? read_handshake(input) : read_message(input))) {
       return step::read;
     }
   }
+}
+
+bool session::has_reset(std::string_view input) {
+  for (chunk_reader ahead; !input.empty(); ahead.skip(input)) {
+    std::string head;
+    if (ahead.read(input, head, message_head_bytes) == chunk_reader::progress::complete &&
+        head.size() == message_head_bytes && static_cast<request_tag>(head.back()) == request_tag::reset)
+      return true;
+  }
+  return false;
 }
 
 bool session::read_handshake(std::string_view& input) {
@@ -164,7 +181,9 @@ void session::greet() {
       .string("connection_id")
       .string(options_.connection_id)
       .string("hints")
-      .map(0);
+      .map(1)
+      .string("connection.recv_timeout_seconds")
+      .integer(receive_timeout_seconds);
   send_reply();
 }
 
@@ -191,7 +210,7 @@ void session::logged_on() {
 void session::route(std::string_view fields) {
   auto [address, options] = read_routing_request(fields);
   const auto database = options.database.empty() ? default_database : options.database;
-  if (database == "system") options.database = {};  // drivers verify credentials there
+  if (graph_query::equal_ignoring_case(database, "system")) options.database = {};  // drivers verify credentials there
   if (const auto refused = check(options)) return fail(*refused);
   if (!options_.advertised_address.empty()) address = options_.advertised_address;
   if (address.empty()) address = options_.local_address;
@@ -304,9 +323,11 @@ bool session::continue_pull() {
   } else {
     const auto& summary = from->summary();
     const bool has_counters = !summary.packed_counters.empty();
-    auto w = success(3 + (has_counters ? 1 : 0) + (transaction_.is_explicit ? 0 : 1));
+    const bool has_profile = !summary.packed_profile.empty();
+    auto w = success(3 + (has_counters ? 1 : 0) + (has_profile ? 1 : 0) + (transaction_.is_explicit ? 0 : 1));
     w.string("type").string(summary.type).string("t_last").integer(0).string("db").string(transaction_.database);
     if (has_counters) w.string("stats").raw(summary.packed_counters);
+    if (has_profile) w.string("profile").raw(summary.packed_profile);
     if (!transaction_.is_explicit) w.string("bookmark").string(bookmark);
     results_.erase(from);
   }
@@ -369,6 +390,9 @@ void session::complete(route_response response, std::int64_t now_ms) {
   if (message_.capacity() > 2 * options_.small_message_bytes_max) std::string().swap(message_);
   message_.clear();
   if (refused_body_) return fail(*std::exchange(refused_body_, std::nullopt));
+  transaction_.used_ms = now_ms;
+  // If the transaction has ended, its next statement or its commit says so.
+  if (what == call::keep_alive) return;
   if (what == call::rollback) {
     // If that failed, the transaction expires. Nothing else can commit it.
     if (state_ != state::closed) succeed();

@@ -17,6 +17,9 @@
 
 namespace waggle::bolt {
 
+/// Drivers give up a connection that is silent for so long while they wait for a reply.
+inline constexpr std::int64_t receive_timeout_seconds = 120;
+
 struct session_options {
   std::string agent;
   /// Unique among all connections of all nodes: the request ids of commits are made from it.
@@ -29,6 +32,8 @@ struct session_options {
   std::size_t small_message_bytes_max = 64 * 1024;
   std::size_t run_bytes_max = std::size_t{100} << 20;
   std::size_t open_results_max = 100;
+  /// While a transaction's results are pulled, its node is told so often that it is in use.
+  std::int64_t keep_alive_ms = 10'000;
 };
 
 struct route_request {
@@ -78,6 +83,12 @@ class session {
   /// No more input is read. `advance` still asks for the rollback of an open transaction. Not during a call.
   void close();
 
+  /// Whether the call is that of a RUN, or of a COMMIT. An empty chunk may be sent during both.
+  bool is_running() const { return call_ == call::run; }
+  bool is_committing() const { return call_ == call::commit; }
+  /// Whether the input that follows a whole message has a RESET.
+  static bool has_reset(std::string_view input);
+
   bool is_authenticated() const { return authenticated_; }
   bool is_inside_message() const { return chunks_.is_inside_message(); }
   /// Closing it would lose nothing.
@@ -86,7 +97,7 @@ class session {
 
  private:
   enum class state : std::uint8_t { handshake, hello, logon, ready, failed, closed };
-  enum class call : std::uint8_t { none, logon, run, commit, rollback };
+  enum class call : std::uint8_t { none, logon, run, keep_alive, commit, rollback };
 
   /// An explicit transaction, or that of an auto-commit statement.
   struct transaction {
@@ -95,6 +106,7 @@ class session {
     std::string database;
     std::optional<std::int64_t> deadline_ms;
     std::int64_t last_qid = -1;
+    std::int64_t used_ms = 0;  ///< when its node last heard of it
     int commit_attempts = 0;
   };
 

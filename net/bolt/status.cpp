@@ -17,8 +17,14 @@ struct status_row {
 
 constexpr std::string_view needs_auto_commit = "CannotCommitInTransaction";
 
-/// By openCypher's name of the error, or else by its type.
-constexpr std::array<status_row, 17> cypher_statuses{{
+/// By the error's reason, or else by openCypher's name of it, or else by its type.
+constexpr std::array<status_row, 23> cypher_statuses{{
+    {"ConstraintAlreadyExists", "Neo.ClientError.Schema.ConstraintAlreadyExists"},
+    {"ConstraintWithNameAlreadyExists", "Neo.ClientError.Schema.ConstraintWithNameAlreadyExists"},
+    {"IndexAlreadyExists", "Neo.ClientError.Schema.IndexAlreadyExists"},
+    {"IndexWithNameAlreadyExists", "Neo.ClientError.Schema.IndexWithNameAlreadyExists"},
+    {"DatabaseNotFound", status::database_not_found},
+    {"Terminated", "Neo.ClientError.Transaction.Terminated"},
     {needs_auto_commit, "Neo.DatabaseError.Transaction.TransactionStartFailed"},
     {"ProcedureNotFound", "Neo.ClientError.Procedure.ProcedureNotFound"},
     {"AlreadyExists", "Neo.ClientError.Schema.EquivalentSchemaRuleAlreadyExists"},
@@ -67,8 +73,9 @@ std::string_view choose_status(int http_status, std::string_view code, const jso
   // LangChain drops an index that may not exist, and catches only this class.
   if (text_of(details["name"]) == "NotFound" && is_drop(text_of(details["query"])))
     return "Neo.DatabaseError.Schema.IndexDropFailed";
-  for (const auto found : {look_up(cypher_statuses, text_of(details["name"])),
-                           look_up(cypher_statuses, text_of(details["type"])), look_up(waggle_statuses, code)})
+  for (const auto found :
+       {look_up(cypher_statuses, text_of(details["reason"])), look_up(cypher_statuses, text_of(details["name"])),
+        look_up(cypher_statuses, text_of(details["type"])), look_up(waggle_statuses, code)})
     if (!found.empty()) return found;
   if (text_of(details["field"]) == "query") return look_up(cypher_statuses, "SyntaxError");
   switch (http_status) {

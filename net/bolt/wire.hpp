@@ -45,6 +45,7 @@ class wire_writer {
   wire_writer& string(std::string_view utf8) {
     return sized(marker::tiny_string, marker::string, utf8.size()).raw(utf8);
   }
+  wire_writer& bytes(std::string_view contents) { return with_wide_size(marker::bytes, contents.size()).raw(contents); }
   wire_writer& list(std::size_t items) { return sized(marker::tiny_list, marker::list, items); }
   wire_writer& map(std::size_t entries) { return sized(marker::tiny_map, marker::map, entries); }
   wire_writer& structure(std::uint8_t tag, std::uint8_t fields) { return put<1>(marker::structure | fields, tag); }
@@ -67,7 +68,9 @@ class wire_writer {
     return *this;
   }
   wire_writer& sized(std::uint8_t tiny, std::uint8_t wide, std::size_t size) {
-    if (size < 16) return put<0>(tiny | size);
+    return size < 16 ? put<0>(tiny | size) : with_wide_size(wide, size);
+  }
+  wire_writer& with_wide_size(std::uint8_t wide, std::size_t size) {
     if (size <= UINT8_MAX) return put<1>(wide, size);
     if (size <= UINT16_MAX) return put<2>(wide + 1, size);
     return put<4>(wide + 2, size);

@@ -2,10 +2,12 @@
 #include "actors/cypher/graph_copy.hpp"
 #include "actors/cypher/statements.hpp"
 #include "actors/cypher/transactions.hpp"
+#include "graph_query/values/unicode.hpp"
 #include "net/bolt/packstream.hpp"
 #include "net/graph/handlers.hpp"
 #include "net/graph/json_values.hpp"
 #include "net/graph/result_formats.hpp"
+#include "net/http/long_statements.hpp"
 #include "net/rest/route_caller.hpp"
 
 namespace waggle::graph_front {
@@ -86,7 +88,8 @@ result<decoded_statement> decode_statement(graph_context& c) {
   }
   if (request.parameters.is_null()) request.parameters = gq::value::map({});
   if (const auto name = members.get("database", gq::value_type::string, "must be a string");
-      !name.is_null() && !name.as_string().empty() && name.as_string() != "neo4j" && name.as_string() != "waggle")
+      !name.is_null() && !name.as_string().empty() && !gq::equal_ignoring_case(name.as_string(), "neo4j") &&
+      !gq::equal_ignoring_case(name.as_string(), "waggle"))
     members.refuse("database", "must be waggle or neo4j, which both name the tenant's one graph");
   if (const auto copy = members.get("graph_copy", gq::value_type::string, "must be a string"); !copy.is_null())
     out.graph_copy = copy.as_string();
@@ -103,11 +106,22 @@ ops::class_check class_check_of(graph_context& c) {
   return [&c](char permission_class) { return c.routes.raise_class(c, permission_class); };
 }
 
+/// Null if the client has set a deadline.
+std::function<void()> deadline_renewal(http_request& http, const decoded_statement& decoded) {
+  if (decoded.timeout_ms || http.header("X-Request-Timeout-Ms")) return nullptr;
+  return [&http, allowed_us = http.deadline_steady_us - http.arrived_steady_us] {
+    const auto last_us = http.arrived_steady_us + std::max(allowed_us, std::int64_t{1000} * batched_statement_ms_max);
+    http.deadline_steady_us = std::min(system_clock().steady_us() + allowed_us, last_us);
+  };
+}
+
 enum class statement_in : std::uint8_t { own_transaction, new_transaction, open_transaction };
 
 answer run_request(graph_context& c, statement_in where) {
   auto session = co_await ops::graph_session::open(c);
   if (!session) co_return session.error();
+  const running_statements::listing running(session->graph().running, c.http().correlation_id, session->key_id(),
+                                            session->stop_flag());
   const auto decode = [&c] { return decode_statement(c); };
   auto decoding = c.db.take_in(c.scope, [&] { return session->guarded({}, ops::query_phase::compile, decode); });
   auto decoded = co_await std::move(decoding);
@@ -125,7 +139,11 @@ answer run_request(graph_context& c, statement_in where) {
 
   const auto may = class_check_of(c);
   auto& request = decoded->request;
-  if (where != statement_in::own_transaction) request.is_revoked = c.routes.revocation_check(c);
+  if (where == statement_in::own_transaction) {
+    request.renew_deadline = deadline_renewal(http, *decoded);
+  } else {
+    request.is_revoked = c.routes.revocation_check(c);
+  }
   result<std::string> body = failure(ec::internal_error);
   if (decoded->graph_copy) {
     body = co_await ops::run_on_graph_copy(*session, *decoded->graph_copy, request, may);
@@ -158,6 +176,20 @@ answer commit_transaction(graph_context& c) {
   if (const auto done = co_await ops::commit_transaction(*session, c.scope.path_value(0), may); !done)
     co_return done.error();
   co_return rest::json_response(R"({"committed":true})");
+}
+
+answer keep_transaction_alive(graph_context& c) {
+  auto session = co_await ops::graph_session::open(c);
+  if (!session) co_return session.error();
+  if (const auto done = ops::keep_transaction_alive(*session, c.scope.path_value(0)); !done) co_return done.error();
+  co_return rest::json_response(R"({"open":true})");
+}
+
+answer stop_statement(graph_context& c) {
+  auto session = co_await ops::graph_session::open(c);
+  if (!session) co_return session.error();
+  const bool found = session->graph().running.stop(c.scope.path_value(0), session->key_id());
+  co_return rest::json_response(found ? R"({"stopped":true})" : R"({"stopped":false})");
 }
 
 answer roll_back_transaction(graph_context& c) {

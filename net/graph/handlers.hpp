@@ -21,7 +21,9 @@ answer execute_cypher(graph_context& c);
 answer begin_transaction(graph_context& c);
 answer continue_transaction(graph_context& c);
 answer commit_transaction(graph_context& c);
+answer keep_transaction_alive(graph_context& c);
 answer roll_back_transaction(graph_context& c);
+answer stop_statement(graph_context& c);
 // entities.cpp
 answer create_node(graph_context& c);
 answer get_node(graph_context& c);

@@ -4,6 +4,7 @@
 
 #include "graph_query/budget.hpp"
 #include "graph_query/error.hpp"
+#include "graph_query/store/embedding.hpp"
 #include "graph_query/store/entities.hpp"
 #include "graph_query/values/printing.hpp"
 
@@ -39,6 +40,13 @@ class value_writer {
         write_every(v.as_list(), 1, 2);
         w_.end_object();
         break;
+      case gq::value_type::point: write_point(v.as_point()); break;
+      case gq::value_type::bytes:
+        count(4 * v.as_string().size());
+        w_.begin_array();
+        for (const auto byte : v.as_string()) w_.value(std::int64_t{static_cast<unsigned char>(byte)});
+        w_.end_array();
+        break;
       default: {
         const auto text = gq::scalar_text(v);
         if (v.is(gq::value_type::floating) && std::isfinite(v.as_number())) {
@@ -54,8 +62,9 @@ class value_writer {
     w_.begin_object();
     if (const auto* properties = g_.view(gq::kind_of(entity), entity.id()).properties)
       for (const auto& p : *properties) {
-        count(g_.token_name(p.key).size() + p.content.weight());
-        write_member(g_.token_name(p.key), p.content);
+        const auto content = gq::readable(p.content);
+        count(g_.token_name(p.key).size() + content.weight());
+        write_member(g_.token_name(p.key), content);
       }
     w_.end_object();
   }
@@ -69,6 +78,13 @@ class value_writer {
   void write_member(std::string_view key, const gq::value& item) {
     w_.key(key);
     write(item);
+  }
+
+  void write_point(const gq::spatial_point& p) {
+    w_.begin_object().member("crs", p.system().name).member("srid", p.system().srid);
+    for (std::size_t i = 0; i < p.coordinates().size(); ++i)
+      write_member(gq::axis_names.at(i), gq::value::floating(p.coordinates()[i]));
+    w_.end_object();
   }
 
   void write_every(const gq::value_list& items, std::size_t first, std::size_t step) {

@@ -50,7 +50,7 @@ result<void> check_vector_index(const gq::graph& g, const traversal& wanted) {
         g.token_name(index->label) != wanted.label)
       continue;
     dimensions = index->dimensions;
-    if (dimensions == wanted.vector.as_list().size()) return {};
+    if (dimensions == 0 || dimensions == wanted.vector.as_list().size()) return {};
   }
   if (dimensions == 0) return failure(ec::index_not_found, "The label '" + wanted.label + "' has no vector index");
   failure why(ec::dimension_mismatch, "The vector's dimension differs from that of the index");
@@ -118,8 +118,7 @@ class stage_runner {
         return true;
       };
       const auto now = ops::now_ns();
-      statement.run(g_, gq::value::map(std::move(parameters)), {session_.limits(), now, now, nullptr, nearest_},
-                    take_row);
+      statement.run(g_, gq::value::map(std::move(parameters)), {session_.limits(), now, now, {}, nearest_}, take_row);
       const std::chrono::duration<double, std::milli> took = std::chrono::steady_clock::now() - began;
       return stage{statement.columns(), gq::value::list(std::move(rows)), took.count()};
     });
@@ -195,16 +194,14 @@ ops::reply<std::string> run_traversal(graph_context& c, rest::json_members membe
   if (!session) co_return session.error();
   const auto version = co_await session->committed();
   if (!version) co_return version.error();
-  const auto points = co_await ops::open_vector_indexes(*session, **version);
-  if (!points) co_return points.error();
+  const auto indexes = co_await ops::open_vector_indexes(*session, **version);
+  if (!indexes) co_return indexes.error();
   const auto may_scan = authorize_scan(c);
   const auto work = [&]() -> result<std::string> {
     const auto wanted = read_traversal(members, c.config.limits.search_limit_max);
     if (!wanted) return wanted.error();
     const auto g = gq::memory_graph::fork((*version)->data);
-    const gq::graph_changes unchanged;
-    gq::candidate_source nearest;
-    if (*points) nearest = ops::vector_candidates{**points, **version, unchanged};
+    auto nearest = indexes->candidates_for(*(*version)->data);
     return traverse(stage_runner(*session, c.procedures, *g, std::move(nearest)), *g, *wanted, may_scan, encode);
   };
   auto response = co_await session->compute({}, ops::query_phase::runtime, work);

@@ -54,6 +54,7 @@ std::string json_body(const ops::statement_summary& summary, std::string_view ro
   for (const auto& [name, counter] : counter_names) w.member(name, summary.counters.*counter);
   w.end_object();
   if (!summary.transaction_id.empty()) w.member("transaction_id", summary.transaction_id);
+  if (!summary.profile.is_null()) write_value(w.key("profile"), summary.data, summary.profile);
   w.end_object();
   return out;
 }
@@ -71,7 +72,9 @@ std::string tool_body(const ops::statement_summary& summary, std::string_view ro
   w.begin_object().member("columns", summary.columns).member("row_count", summary.row_count);
   w.key("stats").begin_object();
   for (const auto& [name, counter] : counter_names) w.member(name, summary.counters.*counter);
-  w.end_object().key("rows").begin_array();
+  w.end_object();
+  if (!summary.profile.is_null()) write_value(w.key("profile"), summary.data, summary.profile);
+  w.key("rows").begin_array();
   auto shown = decltype(summary.row_count){0};
   for (; !rows.empty(); ++shown) {
     const auto row = rows.substr(0, rows.find('\n'));
@@ -85,11 +88,32 @@ std::string tool_body(const ops::statement_summary& summary, std::string_view ro
   return out;
 }
 
+/// In the form that Neo4j's drivers read.
+void pack_profile(bolt::wire_writer& w, const graph_query::value& step) {
+  const auto member = [&step](std::string_view name) -> const graph_query::value& {
+    return *graph_query::find(step.as_map(), name);
+  };
+  const auto rows = member("rows").as_integer();
+  const auto accesses = member("accesses").as_integer();
+  w.map(6).string("operatorType").string(member("operator").as_string()).string("identifiers").list(0);
+  w.string("rows").integer(rows).string("dbHits").integer(accesses);
+  w.string("args").map(4).string("Details").string(member("details").as_string());
+  w.string("EstimatedRows")
+      .floating(member("estimated_rows").as_number())
+      .string("Rows")
+      .integer(rows)
+      .string("DbHits")
+      .integer(accesses);
+  w.string("children").list(member("children").as_list().size());
+  for (const auto& child : member("children").as_list()) pack_profile(w, child);
+}
+
 std::string packstream_body(const ops::statement_summary& summary, std::string_view rows) {
   std::string out;
   out.reserve(rows.size() + 256);
   bolt::wire_writer w(out);
-  w.map(summary.transaction_id.empty() ? 5 : 6).string("columns").list(summary.columns.size());
+  w.map(5 + (summary.transaction_id.empty() ? 0 : 1) + (summary.profile.is_null() ? 0 : 1));
+  w.string("columns").list(summary.columns.size());
   for (const auto& column : summary.columns) w.string(column);
   w.string("row_count").integer(static_cast<std::int64_t>(summary.row_count));
   w.string("execution_time_ms").floating(summary.execution_ms).string("type").string(statement_type(summary));
@@ -98,6 +122,7 @@ std::string packstream_body(const ops::statement_summary& summary, std::string_v
   if (counts)
     for (const auto& [name, counter] : counter_names) w.string(name).integer(summary.counters.*counter);
   if (!summary.transaction_id.empty()) w.string("transaction_id").string(summary.transaction_id);
+  if (!summary.profile.is_null()) pack_profile(w.string("profile"), summary.profile);
   out += rows;
   return out;
 }

@@ -1,5 +1,6 @@
 #include "net/graph/routes.hpp"
 
+#include "graph_query/store/tracking_graph.hpp"
 #include "net/graph/handlers.hpp"
 
 namespace waggle::graph_front {
@@ -18,7 +19,9 @@ constinit const rest::route_group<graph_context> graph_routes = {
     {"POST", "/cypher/transactions/{id}", needs::read, "execute_cypher", continue_transaction, "Run a statement in a transaction",
      R"json({"query":"MATCH (p:Person) RETURN p.name"})json"},
     {"POST", "/cypher/transactions/{id}/commit", needs::read, "execute_cypher", commit_transaction, "Commit a transaction", ""},
+    {"POST", "/cypher/transactions/{id}/keep-alive", needs::read, "execute_cypher", keep_transaction_alive, "Start a transaction's idle time again", ""},
     {"DELETE", "/cypher/transactions/{id}", needs::read, "execute_cypher", roll_back_transaction, "Roll back a transaction", ""},
+    {"DELETE", "/cypher/statements/{id}", needs::read, "execute_cypher", stop_statement, "Stop a running statement, by its X-Correlation-ID", ""},
     {"POST", "/knn_traverse", needs::read, "knn_search", knn_traverse, "Find the nodes nearest to a vector, and their neighbours",
      R"({"label":"Person","vector":[0.1,0.2,0.3,0.4],"k":3,"expand":["KNOWS"]})"},
     {"POST", "/data/nodes", needs::write, "create_node", create_node, "Create a node",
@@ -96,7 +99,9 @@ answer edit_graph(graph_context& c, json_editor edit, bool changes_indexes) {
 ops::reply<std::string> run_edit(graph_context& c, rest::json_members members, json_editor edit, bool changes_indexes) {
   auto session = co_await ops::graph_session::open(c);
   if (!session) co_return session.error();
-  const ops::graph_session::editor editor = [&](gq::graph& g, const graph_version&) -> result<ops::graph_edit> {
+  const ops::graph_session::editor editor = [&](gq::graph& own, gq::read_set& reads,
+                                                const graph_version&) -> result<ops::graph_edit> {
+    gq::tracking_graph g(own, reads);
     rest::decoder fields(members);
     gq::graph_writer writer(g);
     std::string out;

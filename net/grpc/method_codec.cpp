@@ -1,5 +1,6 @@
 #include "net/grpc/method_codec.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "net/grpc/protobuf_results.hpp"
@@ -17,11 +18,25 @@ bool blames_request(const failure& why) {
   return status == 400 || status == 403 || status == 404;
 }
 
+/// No name, or that of the package, stands for the whole server.
+result<void> check_service(std::string_view health_request) {
+  std::string_view service;
+  while (!health_request.empty())
+    if (const auto one = take_field(health_request); one.number == 1) service = one.bytes;
+  const auto prefix = "/" + std::string(service) + "/";
+  if (service.empty() || service == "qdrant" ||
+      std::ranges::any_of(all_methods(), [&](const method& one) { return one.path.starts_with(prefix); }))
+    return {};
+  return failure(ec::entity_not_found, "There is no gRPC service of that name");
+}
+
 }  // namespace
 
 result<rest::json_form> method_codec::check(http_request& request, std::size_t json_bytes_max) {
   auto checked = check_request(called_, request.body, json_bytes_max);
   if (!checked) return checked.error();
+  if (called_.is_health_check())
+    if (const auto known = check_service(request.body); !known) return known.error();
   // The segments are read from the target, as the leader reads them if the request is forwarded.
   request.target = std::move(checked->target);
   std::string_view authority;

@@ -11,6 +11,7 @@
 #include "actors/runtime/task_group.hpp"
 #include "base/uuid.hpp"
 #include "net/http/protocol_header.hpp"
+#include "net/http/long_statements.hpp"
 
 namespace waggle {
 namespace {
@@ -110,7 +111,10 @@ boost::asio::awaitable<result<http_client_reply>> request_forwarder::pass(std::u
   out.headers = std::move(headers);
   out.body = request.body;
   out.timeout_ms = timeout_ms_until(request.deadline_steady_us);
-  out.headers.push_back({"X-Request-Timeout-Ms", std::to_string(out.timeout_ms)});
+  if (may_run_in_batches(request))
+    out.timeout_ms += batched_statement_ms_max;
+  else
+    out.headers.push_back({"X-Request-Timeout-Ms", std::to_string(out.timeout_ms)});
   out.sink = pieces;
   struct waiting {
     explicit waiting(const boost::asio::any_io_executor& here) : timer(here) {}

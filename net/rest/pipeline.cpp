@@ -57,9 +57,9 @@ boost::asio::awaitable<result<principal_ptr>> acting_by_body(principal_ptr who, 
   co_return acting_for(std::move(who), user);
 }
 
-/// Drivers wrap even one statement in a transaction. Its end is no request of its own, and can only follow a counted statement.
-bool ends_bolt_transaction(const http_request& request, const route& to) {
-  return request.protocol == bolt_protocol && (to.method == "DELETE" || to.path.ends_with("/commit"));
+/// Drivers wrap even one statement in a transaction. Keeping it open or ending it is no request of its own, and can only follow a counted statement.
+bool manages_bolt_transaction(const http_request& request, const route& to) {
+  return request.protocol == bolt_protocol && (to.method == "DELETE" || to.path.ends_with("/commit") || to.path.ends_with("/keep-alive"));
 }
 
 answer answer_not_implemented() { co_return failure(ec::not_implemented); }
@@ -333,7 +333,7 @@ boost::asio::awaitable<result<http_response>> pipeline::answer_as(principal_ptr 
   const auto copies = copies_wanted(*match.found, request, subject_of(match, *who, request));
   if (!copies) co_return copies.error();
   request_scope scope(request, context_of(*who), match.values, access);
-  const bool is_free = ends_bolt_transaction(request, *match.found);
+  const bool is_free = manages_bolt_transaction(request, *match.found);
   if (who->own_rate && !is_free)
     if (const auto own = who->own_rate->admit(system_clock().unix_ms()); !own.admitted) co_return refusal_of(own);
   const bool counts = is_billed(*who, *match.found);

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "net/rest/document_schemas.hpp"
+#include "net/rest/graph_schemas.hpp"
 #include "net/rest/main_schemas.hpp"
 #include "net/rest/usage_schemas.hpp"
 
@@ -106,10 +107,10 @@ constexpr named_schema named[] = {
     {"QdrantSnapshot", "{name: string, creation_time: string | null, size: integer, checksum?: string | null}"},
     // the graph
     {"Statement", "{query: string, params|parameters?: object, database?: string, graph_copy?: string, timeout_ms?: integer, read_only?: boolean, transaction_timeout_ms?: integer}"},
-    {"StatementResult", "{columns: [string], rows: [[any]], row_count: integer, execution_time_ms: number, type: \"r\" | \"w\" | \"rw\" | \"s\", stats: {*: integer}, transaction_id?: string}"},
+    {"StatementResult", "{columns: [string], rows: [[any]], row_count: integer, execution_time_ms: number, type: \"r\" | \"w\" | \"rw\" | \"s\", stats: {*: integer}, transaction_id?: string, profile?: object}"},
     {"GraphNode", "{id: integer, element_id: string, labels: [string], properties: object}"},
-    {"GraphIndex", "{name: string, type: \"range\" | \"vector\" | \"fulltext\", entity: \"node\" | \"relationship\", labels: [string], properties: [string], unique: boolean,"
-     " dimensions?: integer, similarity?: \"cosine\" | \"euclidean\", analyzer?: string}"},
+    {"GraphIndex", "{name: string, type: \"range\" | \"vector\" | \"fulltext\" | \"text\" | \"point\" | \"lookup\", entity: \"node\" | \"relationship\", labels: [string], properties: [string], unique: boolean,"
+     " dimensions?: integer, similarity?: \"cosine\" | \"euclidean\", analyzer?: string, like_lucene?: boolean, hnsw_m?: integer, hnsw_ef_construction?: integer}"},
     {"ConflictPolicy", "\"error\" | \"match\" | \"replace\""},
     // Vectorizer's SDKs
     {"VectorizerCollection", "{name: string, dimension: integer, metric: string, embedding_provider: string, vector_count: integer, document_count: integer, size: CollectionSize, quantization: object,"
@@ -441,34 +442,6 @@ constexpr route_schema schemas[] = {
      WAGGLE_VECTORIZER_MATCHING "}", ""},
     {"POST /vectorizer/intelligent_search", "VectorizerTexts", "{query: string, collections?: [string], max_results?: integer, domain_expansion?: boolean, mmr_enabled?: boolean, mmr_lambda?: number,"
      " technical_focus?: boolean," WAGGLE_VECTORIZER_MATCHING "}", ""},
-    // the graph
-    {"POST /cypher", "StatementResult", "Statement", ""},
-    {"POST /cypher/transactions", "StatementResult", "Statement", ""},
-    {"POST /cypher/transactions/{id}", "StatementResult", "Statement", ""},
-    {"POST /cypher/transactions/{id}/commit", "{committed: boolean}", "", ""},
-    {"DELETE /cypher/transactions/{id}", "{rolled_back: boolean}", "", ""},
-    {"POST /knn_traverse", "{results: [{node: GraphNode, score: number}], nodes: [{id: integer, properties: object, score: number}], result_count: integer, execution_time_ms: number,"
-     " knn_time_ms: number, expand_time_ms: number, filter_time_ms: number}",
-     "{label: string, vector: [number], k: integer, expand?: [string], where?: string, return?: [string] | string, order_by?: [string] | string, limit?: integer, params|parameters?: object}", ""},
-    {"POST /data/nodes", "{node_id: integer, created: boolean, message: string}", "{labels?: [string], properties?: object, external_id?: Id, conflict_policy?: ConflictPolicy}", ""},
-    {"GET /data/nodes", "{node: GraphNode}", "", "id: integer"},
-    {"GET /data/nodes/by-external-id", "{node: GraphNode}", "", "external_id: string"},
-    {"PUT /data/nodes", "{node_id: integer, message: string}", "{node_id: integer, properties: object}", ""},
-    {"DELETE /data/nodes", "{node_id: integer, message: string}", "{node_id: integer, detach?: boolean}", ""},
-    {"POST /data/relationships", "{rel_id: integer, message: string}", "{source_id: integer, target_id: integer, rel_type: string, properties?: object}", ""},
-    {"DELETE /data/relationships", "{rel_id: integer, message: string}", "{rel_id: integer}", ""},
-    {"POST /ingest", "{nodes_ingested: integer, nodes_created: integer, relationships_ingested: integer, ingestion_time_ms: number}",
-     "{nodes?: [{id?: Id, labels?: [string], properties?: object}], relationships?: [{src: Id, dst: Id, type: string, properties?: object}], conflict_policy?: ConflictPolicy, batch_size?: integer}", ""},
-    {"GET /schema/labels", "{labels: [{name: string, count: integer}]}", "", ""},
-    {"GET /schema/rel_types", "{types: [{name: string, count: integer}]}", "", ""},
-    {"GET /property_keys", "{property_keys: [string]}", "", ""},
-    {"GET /schema/indexes", "{indexes: [GraphIndex]}", "", ""},
-    {"GET /schema/indexes/{name}", "GraphIndex", "", ""},
-    {"POST /schema/indexes", "{name: string, message: string}", "{label: string, properties: [string], name?: string, type?: \"range\" | \"vector\" | \"fulltext\", entity?: \"node\" | \"relationship\","
-     " unique?: boolean, dimensions?: integer, similarity?: \"cosine\" | \"euclidean\", analyzer?: string}", ""},
-    {"DELETE /schema/indexes/{name}", "{name: string, message: string}", "", ""},
-    {"GET /graph/stats", "{node_count: integer, relationship_count: integer, label_count: integer, relationship_type_count: integer, index_count: integer, storage_bytes: integer, limits: {*: integer | null}}", "", ""},
-    {"DELETE /graph", "{message: string}", "", ""},
     {"GET /cluster/stats/self", "{tenant_id: string, storage_bytes_used: integer, storage_bytes_limit: integer | null, requests_this_minute: integer, requests_per_minute_limit: integer | null,"
      " requests_this_hour: integer, requests_per_hour_limit: integer | null}", "", ""},
 };
@@ -489,7 +462,7 @@ std::span<const named_schema> named_schemas() {
 const route_schema& schema_of(const route& r) {
   static const auto by_route = [] {
     std::map<std::string, const route_schema*> all;
-    static const auto listed = with_usage_routes(with_document_routes(schemas));
+    static const auto listed = with_graph_routes(with_usage_routes(with_document_routes(schemas)));
     for (const auto& s : listed) all.emplace(s.route, &s);
     return all;
   }();

@@ -34,7 +34,7 @@ result<void> state_machine::runner::count_graph() {
   const auto header = *stored ? decode_graph_header(record->data.payload) : result<graph_header>(graph_header{});
   const std::uint64_t header_and_schema = *stored ? 2 : 0;
   const auto& config = collection_->config;
-  if (!header || header->nodes + header->relationships + header_and_schema != counters->points ||
+  if (!header || header->nodes + header->relationships + header->embeddings + header_and_schema != counters->points ||
       counters->expiring != 0 || config.shard_count != 1 || config.dimension != 0)
     return refuse(ec::invalid_backup, "The points are not those of a graph");
 

@@ -5,11 +5,12 @@
 
 #include "base/json.hpp"
 #include "base/text_out.hpp"
+#include "storage/format_gate.hpp"
 
 namespace waggle {
 namespace {
 
-constexpr std::uint64_t graph_format_version = 1;
+constexpr std::uint64_t graph_format_version = 2;
 /// Leaves room for new ids, whatever an uploaded backup says.
 constexpr std::uint64_t header_number_max = std::uint64_t{1} << 47;
 
@@ -25,8 +26,10 @@ constexpr std::array<std::pair<std::string_view, std::uint64_t graph_header::*>,
 std::string encode_graph_header(const graph_header& header) {
   std::string out;
   json_writer w(out);
-  w.begin_object().member("version", graph_format_version);
+  const bool is_newest = format_gate::allows(format_gate::release_0_3) || header.embeddings != 0;
+  w.begin_object().member("version", is_newest ? graph_format_version : 1);
   for (const auto& [name, member] : header_members) w.member(name, header.*member);
+  if (is_newest) w.member("embeddings", header.embeddings);
   w.end_object();
   return out;
 }
@@ -35,12 +38,14 @@ result<graph_header> decode_graph_header(std::string_view payload) {
   thread_local json_parser parser;
   const auto root = parser.parse(payload);
   std::uint64_t version = 0;
-  if (!root || !(*root)["version"].get_uint64(version) || version != graph_format_version)
+  if (!root || !(*root)["version"].get_uint64(version) || version == 0 || version > graph_format_version)
     return failure(ec::corrupt_data);
   graph_header header;
   for (const auto& [name, member] : header_members)
     if (!(*root)[name].get_uint64(header.*member) || header.*member > header_number_max)
       return failure(ec::corrupt_data);
+  if (version > 1 && (!(*root)["embeddings"].get_uint64(header.embeddings) || header.embeddings > header_number_max))
+    return failure(ec::corrupt_data);
   return header;
 }
 

@@ -18,6 +18,7 @@ inline constexpr std::string_view stale_graph_commit = "The graph has changed si
 struct graph_header {
   std::uint64_t nodes = 0, relationships = 0;
   std::uint64_t next_node = 0, next_relationship = 0;
+  std::uint64_t embeddings = 0;
   bool operator==(const graph_header&) const = default;
 };
 

@@ -4,8 +4,8 @@
 
 namespace waggle {
 
-/// "standard-no-stop-words", "standard" and "standard-folding", which do not stem, and each language of
-/// `text_languages`.
+/// "standard-no-stop-words", "standard", "standard-folding", "cjk", "keyword" and "whitespace", which do not stem, and
+/// each language of `text_languages`.
 const graph_query::text_analyzers& graph_analyzers();
 
 }  // namespace waggle

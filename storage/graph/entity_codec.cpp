@@ -12,13 +12,16 @@ namespace {
 
 namespace gq = graph_query;
 
-std::optional<gq::property_list> read_properties(gq::graph& g, const json_value& json) {
+std::optional<gq::property_list> read_properties(
+    gq::graph& g, const json_value& json, gq::function_ref<gq::value(const gq::embedding::layout&)> open_embedding) {
   gq::property_list properties;
   if (!json.present()) return properties;
   if (!json.is_object()) return std::nullopt;
   properties.reserve(json.size());
   for (const auto member : json.as_object()) {
-    auto content = read_property(json_value(member.value));
+    const json_value stored(member.value);
+    const auto reference = read_embedding_reference(stored);
+    auto content = reference ? std::optional(open_embedding(*reference)) : read_property(stored);
     if (!content || member.key.empty()) return std::nullopt;
     properties.push_back({g.intern(member.key), std::move(*content)});
   }
@@ -74,8 +77,9 @@ std::string entity_payload(const gq::graph& g, entity_key key) {
   return out;
 }
 
-bool put_entity(gq::graph& g, entity_key key, const json_value& payload) {
-  auto properties = read_properties(g, payload["properties"]);
+bool put_entity(gq::graph& g, entity_key key, const json_value& payload,
+                gq::function_ref<gq::value(const gq::embedding::layout&)> open_embedding) {
+  auto properties = read_properties(g, payload["properties"], open_embedding);
   if (!properties) return false;
   if (key.kind == gq::entity_kind::node) {
     auto labels = intern_names(g, payload["labels"]);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "graph_query/error.hpp"
+#include "graph_query/store/embedding.hpp"
 #include "graph_query/values/comparison.hpp"
 #include "graph_query/values/printing.hpp"
 
@@ -23,7 +24,7 @@ bool has_external_id_constraint(const gq::graph& g) {
 
 gq::value external_id_of(const gq::graph& g, gq::entity_id node) {
   const auto* id = gq::find(g.node(node)->properties, g.find_token(external_id_key));
-  return id ? *id : gq::value();
+  return id ? gq::readable(*id) : gq::value();
 }
 
 std::optional<gq::entity_id> find_by_external_id(const gq::graph& g, const gq::value& id) {
@@ -33,7 +34,7 @@ std::optional<gq::entity_id> find_by_external_id(const gq::graph& g, const gq::v
     return !found;
   };
   if (has_external_id_constraint(g)) {
-    g.scan_index(external_id_constraint, id, id, visit);
+    g.seek_key(external_id_constraint, id, visit);
   } else if (g.find_token(external_id_key) != gq::no_token) {
     g.scan(gq::entity_kind::node, visit);
   }

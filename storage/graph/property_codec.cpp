@@ -1,16 +1,20 @@
 #include "storage/graph/property_codec.hpp"
 
+#include <openssl/evp.h>
+
 #include <algorithm>
 #include <array>
 #include <bit>
 #include <charconv>
+#include <climits>
 #include <cmath>
 #include <cstring>
 #include <limits>
+#include <vector>
 
-#include "base/crypto.hpp"
 #include "base/names.hpp"
 #include "graph_query/error.hpp"
+#include "graph_query/limits.hpp"
 #include "graph_query/temporal/iso8601.hpp"
 
 namespace waggle {
@@ -54,7 +58,7 @@ void write_packed(json_writer& w, std::string_view tag, const gq::value_list& it
     const auto number = static_cast<Float>(items[i].as_number());
     std::memcpy(&bytes[i * sizeof number], &number, sizeof number);
   }
-  w.begin_object().member(tag, base64url_encode(bytes)).end_object();
+  w.begin_object().member(tag, encode_packed(bytes)).end_object();
 }
 
 void write_list(json_writer& w, const gq::value_list& items) {
@@ -76,7 +80,7 @@ void write_list(json_writer& w, const gq::value_list& items) {
 
 template <class Float>
 std::optional<gq::value> read_packed(std::string_view text) {
-  const auto bytes = base64url_decode(text);
+  const auto bytes = decode_packed(text);
   if (!bytes || bytes->size() % sizeof(Float) != 0) return std::nullopt;
   gq::value_list items;
   items.reserve(bytes->size() / sizeof(Float));
@@ -98,17 +102,28 @@ std::optional<gq::value> read_duration(const json_value& json) {
   return gq::value::of(gq::duration{parts[0], parts[1], parts[2], static_cast<std::int32_t>(parts[3])});
 }
 
+std::optional<double> read_float(const json_value& json) {
+  const auto digits = json["float"].is_string() ? json["float"].as_string() : "";
+  double number = 0;
+  const auto [end, error] = std::from_chars(digits.begin(), digits.end(), number);
+  return error == std::errc{} && end == digits.end() ? std::optional(number) : std::nullopt;
+}
+
+std::optional<gq::value> read_point(const json_value& json) {
+  std::vector<double> coordinates;
+  for (const auto element : json["point"].as_array())
+    coordinates.push_back(read_float(json_value(element)).value_or(std::numeric_limits<double>::quiet_NaN()));
+  std::int64_t srid = 0;
+  if (!json["srid"].get_int64(srid)) return std::nullopt;
+  return gq::value::of(gq::spatial_point(srid, coordinates));
+}
+
 std::optional<gq::value> read_scalar(const json_value& json) {
   if (json.is_string()) return gq::value::string(std::string(json.as_string()));
   if (json.is_bool()) return gq::value::boolean(json.as_bool());
   if (std::int64_t integer = 0; json.get_int64(integer)) return gq::value::integer(integer);
-  if (const auto text = json["float"]; text.is_string()) {
-    double number = 0;
-    const auto digits = text.as_string();
-    const auto [end, error] = std::from_chars(digits.begin(), digits.end(), number);
-    if (error != std::errc{} || end != digits.end()) return std::nullopt;
-    return gq::value::floating(number);
-  }
+  if (const auto number = read_float(json)) return gq::value::floating(*number);
+  if (json["point"].is_array()) return read_point(json);
   if (const auto parts = json["duration"]; parts.is_array()) return read_duration(parts);
   for (const auto& [tag, type] : temporal_tags) {
     if (!json[tag].is_string()) continue;
@@ -120,6 +135,46 @@ std::optional<gq::value> read_scalar(const json_value& json) {
 }
 
 }  // namespace
+
+std::string encode_packed(std::string_view bytes) {
+  if (bytes.size() > INT_MAX / 2)
+    gq::fail(gq::errors::too_large, "A property of {} bytes cannot be stored", bytes.size());
+  std::string text(4 * (bytes.size() / 3 + 1) + 1, '\0');
+  const auto length =
+      EVP_EncodeBlock(reinterpret_cast<unsigned char*>(text.data()),
+                      reinterpret_cast<const unsigned char*>(bytes.data()), static_cast<int>(bytes.size()));
+  text.resize(static_cast<std::size_t>(length));
+  while (text.ends_with('=')) text.pop_back();
+  for (char& c : text) c = c == '+' ? '-' : c == '/' ? '_' : c;
+  return text;
+}
+
+std::optional<std::string> decode_packed(std::string_view text) {
+  if (text.size() % 4 == 1 || text.size() > INT_MAX / 2) return std::nullopt;
+  // OpenSSL has the other alphabet, needs padding, and skips blanks at both ends.
+  std::string padded(text);
+  for (char& c : padded) c = c == '-' ? '+' : c == '_' ? '/' : c <= '/' || c == '=' ? '!' : c;
+  padded.append((4 - text.size() % 4) % 4, 'A');
+  std::string bytes(padded.size() / 4 * 3, '\0');
+  if (EVP_DecodeBlock(reinterpret_cast<unsigned char*>(bytes.data()),
+                      reinterpret_cast<const unsigned char*>(padded.data()), static_cast<int>(padded.size())) < 0)
+    return std::nullopt;
+  bytes.resize(text.size() * 3 / 4);
+  return bytes;
+}
+
+std::string stamp_text(std::uint64_t stamp) { return fmt::format("{:016x}", stamp); }
+
+std::optional<gq::embedding::layout> read_embedding_reference(const json_value& json) {
+  if (!json.is_object() || !json["embedding"].is_string()) return std::nullopt;
+  const auto digits = json["embedding"].as_string();
+  std::uint64_t stamp = 0, size = 0, bits = 0;
+  if (std::from_chars(digits.begin(), digits.end(), stamp, 16).ec != std::errc{} || stamp_text(stamp) != digits ||
+      !json["size"].get_uint64(size) || size == 0 || size > gq::limits::vector_dimensions ||
+      !json["bits"].get_uint64(bits) || (bits != 32 && bits != 64))
+    return std::nullopt;
+  return gq::embedding::layout{stamp, static_cast<std::uint32_t>(size), bits == 32};
+}
 
 void write_property(json_writer& w, const gq::value& content) {
   switch (content.type()) {
@@ -134,6 +189,20 @@ void write_property(json_writer& w, const gq::value& content) {
       w.end_array().end_object();
       break;
     }
+    case gq::value_type::point:
+      w.begin_object().member("srid", content.as_point().system().srid).key("point").begin_array();
+      for (const auto coordinate : content.as_point().coordinates()) write_float(w, coordinate);
+      w.end_array().end_object();
+      break;
+    case gq::value_type::bytes:
+      w.begin_object().member("bytes", encode_packed(content.as_string())).end_object();
+      break;
+    case gq::value_type::embedding: {
+      const auto& shape = content.as_embedding().shape;
+      w.begin_object().member("embedding", stamp_text(shape.stamp)).member("size", shape.size);
+      w.member("bits", shape.is_single ? 32 : 64).end_object();
+      break;
+    }
     default: write_temporal(w, content.as_temporal());
   }
 }
@@ -141,6 +210,10 @@ void write_property(json_writer& w, const gq::value& content) {
 std::optional<gq::value> read_property(const json_value& json) {
   if (json.is_object()) {
     if (const auto packed = json["float32s"]; packed.is_string()) return read_packed<float>(packed.as_string());
+    if (const auto packed = json["bytes"]; packed.is_string()) {
+      auto bytes = decode_packed(packed.as_string());
+      return bytes ? std::optional(gq::value::bytes(std::move(*bytes))) : std::nullopt;
+    }
     if (const auto packed = json["float64s"]; packed.is_string()) return read_packed<double>(packed.as_string());
   }
   if (!json.is_array()) return read_scalar(json);

@@ -4,6 +4,7 @@
 #include <array>
 
 #include "graph_query/limits.hpp"
+#include "graph_query/store/index_rules.hpp"
 #include "graph_query/store/writer.hpp"
 
 namespace waggle {
@@ -11,9 +12,42 @@ namespace {
 
 namespace gq = graph_query;
 
-constexpr std::array<std::string_view, 3> index_kind_names{"range", "vector", "fulltext"};
+constexpr std::array<std::string_view, 6> index_kind_names{"range", "vector", "fulltext", "text", "point", "lookup"};
 constexpr std::array<std::string_view, 2> entity_kind_names{"node", "relationship"};
 constexpr std::array<std::string_view, 2> similarity_names{"cosine", "euclidean"};
+
+constexpr std::array<std::pair<std::string_view, std::uint32_t gq::index_definition::*>, 3> vector_settings{{
+    {"dimensions", &gq::index_definition::dimensions},
+    {"hnsw_m", &gq::index_definition::hnsw_m},
+    {"hnsw_ef_construction", &gq::index_definition::hnsw_ef_construction},
+}};
+
+/// A missing one is 0.
+bool read_count(const json_value& json, std::uint32_t& out) {
+  std::uint64_t count = 0;
+  if (!json.missing() && (!json.get_uint64(count) || count > UINT32_MAX)) return false;
+  out = static_cast<std::uint32_t>(count);
+  return true;
+}
+
+template <class Number>
+bool read_counts(const json_value& json, std::set<Number>& out) {
+  if (!json.is_array()) return json.missing();
+  for (const auto element : json.as_array()) {
+    std::uint32_t count = 0;
+    if (!read_count(json_value(element), count)) return false;
+    out.insert(count);
+  }
+  return true;
+}
+
+template <class Number>
+void write_counts(json_writer& w, std::string_view name, const std::set<Number>& counts) {
+  if (counts.empty()) return;
+  w.key(name).begin_array();
+  for (const auto count : counts) w.value(count);
+  w.end_array();
+}
 
 /// A missing member leaves the value as it is.
 template <class Enum, std::size_t Count>
@@ -47,8 +81,10 @@ void write_index_members(json_writer& w, const gq::graph& g, const gq::index_def
   for (const auto key : index.properties) w.value(g.token_name(key));
   w.end_array().member("unique", index.unique);
   if (index.kind == gq::index_kind::fulltext) w.member("analyzer", index.analyzer);
+  if (index.like_lucene) w.member("like_lucene", true);
   if (index.kind != gq::index_kind::vector) return;
-  w.member("dimensions", index.dimensions);
+  for (const auto& [name, member] : vector_settings)
+    if (index.*member != 0) w.member(name, index.*member);
   w.member("similarity", similarity_names.at(static_cast<std::size_t>(index.similarity)));
 }
 
@@ -56,12 +92,12 @@ std::optional<gq::index_definition> read_index(gq::graph& g, const json_value& j
   gq::index_definition index;
   auto labels = intern_names(g, json["labels"]);
   auto properties = intern_names(g, json["properties"]);
-  std::uint64_t dimensions = 0;
+  for (const auto& [name, member] : vector_settings)
+    if (!read_count(json[name], index.*member)) return std::nullopt;
   if (!labels || !properties || !json["name"].is_string() || !json["unique"].is_bool() ||
       !read_choice(json["type"], index_kind_names, index.kind) ||
       !read_choice(json["entity"], entity_kind_names, index.entities) ||
-      !read_choice(json["similarity"], similarity_names, index.similarity) ||
-      (!json["dimensions"].missing() && (!json["dimensions"].get_uint64(dimensions) || dimensions > UINT32_MAX)))
+      !read_choice(json["similarity"], similarity_names, index.similarity))
     return std::nullopt;
   index.name = json["name"].as_string();
   if (!labels->empty()) {
@@ -70,7 +106,7 @@ std::optional<gq::index_definition> read_index(gq::graph& g, const json_value& j
   }
   index.properties = std::move(*properties);
   index.unique = json["unique"].as_bool();
-  index.dimensions = static_cast<std::uint32_t>(dimensions);
+  index.like_lucene = json["like_lucene"].is_bool() && json["like_lucene"].as_bool();
   if (json["analyzer"].is_string()) index.analyzer = json["analyzer"].as_string();
   return index;
 }
@@ -81,11 +117,15 @@ std::string encode_graph_schema(const gq::graph& g, const graph_schema& schema) 
   w.begin_object().key("indexes").begin_array();
   for (const auto* index : g.indexes()) {
     write_index_members(w.begin_object(), g, *index);
-    if (const auto space = schema.spaces.find(index->name); space != schema.spaces.end())
+    if (const auto space = schema.spaces.find(index->name); space != schema.spaces.end()) {
       w.member("space", space->second.number).member("filled", space->second.filled);
+      if (index->dimensions == 0) w.member("space_dimensions", space->second.dimensions);
+    }
     w.end_object();
   }
   w.end_array().member("spaces_made", schema.spaces_made);
+  write_counts(w, "retired_spaces", schema.retired);
+  write_counts(w, "plain_sizes", schema.plain_sizes);
   if (const auto& pending = schema.pending) {
     w.key("rewrite").begin_object().member("next", entity_point_id(pending->next));
     w.member("keys", std::vector(pending->keys.begin(), pending->keys.end())).end_object();
@@ -98,7 +138,9 @@ std::optional<graph_schema> load_graph_schema(gq::graph& g, const json_value& pa
   graph_schema schema;
   const auto indexes = payload["indexes"];
   if (!indexes.is_array() || indexes.size() > gq::limits::indexes ||
-      !payload["spaces_made"].get_uint64(schema.spaces_made))
+      !payload["spaces_made"].get_uint64(schema.spaces_made) ||
+      !read_counts(payload["retired_spaces"], schema.retired) ||
+      !read_counts(payload["plain_sizes"], schema.plain_sizes))
     return std::nullopt;
   for (const auto element : indexes.as_array()) {
     const json_value json(element);
@@ -110,6 +152,8 @@ std::optional<graph_schema> load_graph_schema(gq::graph& g, const json_value& pa
       if (!json["space"].get_uint64(space.number) || space.number >= schema.spaces_made || !json["filled"].is_bool())
         return std::nullopt;
       space.filled = json["filled"].as_bool();
+      if (!read_count(json[index->dimensions == 0 ? "space_dimensions" : "dimensions"], space.dimensions))
+        return std::nullopt;
     }
     g.add_index(std::move(*index));
   }

@@ -21,6 +21,9 @@ struct graph_schema {
     std::uint64_t number = 0;
     /// False until every entity that the index covers has its vector.
     bool filled = false;
+    /// Those of the index, or if that has none, of its first vector. Until then 0, and the named vector is not
+    /// declared.
+    std::uint32_t dimensions = 0;
     std::string name() const { return "v" + std::to_string(number); }
   };
   /// The entities that have one of these properties are still to be written again, from `next` on, to gain or lose a
@@ -33,6 +36,10 @@ struct graph_schema {
   std::map<std::string, space> spaces;  ///< by the name of the index
   std::uint64_t spaces_made = 0;
   std::optional<rewrite> pending;
+  /// The spaces of dropped indexes. They may hold the only copy of an embedding until `pending` is done.
+  std::set<std::uint64_t> retired;
+  /// For each of these sizes, a named vector holds the embeddings that no index covers.
+  std::set<std::uint32_t> plain_sizes;
 };
 
 /// The members of an index, as the schema and `GET /schema/indexes` have them.

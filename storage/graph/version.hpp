@@ -2,6 +2,7 @@
 // One state of a tenant's graph, committed or about to be. Immutable; any thread.
 #include <cstdint>
 #include <memory>
+#include <optional>
 
 #include "graph_query/store/memory_graph.hpp"
 #include "storage/graph/schema.hpp"
@@ -16,6 +17,9 @@ struct graph_version {
   std::shared_ptr<const graph_schema> schema;
   /// False while the store has no points of it.
   bool stored = false;
+  std::uint64_t embeddings = 0;
+  /// From this entity on, records of format 1 may hold lists that are to become embeddings.
+  std::optional<entity_key> unconverted = {};
 };
 using graph_version_ptr = std::shared_ptr<const graph_version>;
 

@@ -44,3 +44,14 @@ def test_graph(tmp_path):
     assert all(row["answers"] > 0 and row["unlike_Neo4j's"] == 0 and row["resident_MiB"] > 0 for row in engines)
     modes = {(row["workload"], row["protocol"]) for row in report["rows"] if "protocol" in row}
     assert modes == {("bulk load", "Bolt"), *((name, protocol) for name in WORKLOADS for protocol in ("HTTP", "Bolt"))}
+
+
+@pytest.mark.full
+def test_graphrag(tmp_path):
+    environment = {**os.environ, "BENCH_ROWS": "6000", "BENCH_SECONDS": "0.2", "BENCH_PARTS": "graphrag"}
+    environment.update(BENCH_OUT=str(tmp_path), BENCH_DIR=str(tmp_path), WAGGLE_BUILD=str(build_dir()))
+    subprocess.run([sys.executable, REPOSITORY / "tools/bench/graph.py"], env=environment, check=True, timeout=580)
+    rows = json.loads((tmp_path / "graph.json").read_text("utf-8"))["rows"]
+    assert len([row for row in rows if row["table"] == "GraphRAG" and row["ratio"] > 0]) == 4
+    recall = {row["engine"]: row["recall"] for row in rows if "engine" in row}
+    assert recall["Waggle"] > 0.99 and recall["Neo4j"] > 0.5

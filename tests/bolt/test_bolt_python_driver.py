@@ -150,8 +150,8 @@ def test_errors_have_the_drivers_classes(driver, session):
         with pytest.raises(kind) as raised:
             session.run(statement).consume()
         assert (raised.value.code, raised.value.is_retryable()) == ("Neo.ClientError." + code, False), statement
-    with pytest.raises(errors.ClientError, match="byte arrays are not supported"):
-        session.run("RETURN $bytes", bytes=b"a")
+    with pytest.raises(errors.ClientError, match="parameter is not valid"):
+        session.run("RETURN $point", point=neo4j.spatial.WGS84Point((0, 91)))
     with pytest.raises(errors.ClientError, match="AccessMode"):
         session.execute_read(value_of, "CREATE (n) RETURN n")
     with pytest.raises(errors.ClientError, match="DatabaseNotFound"):

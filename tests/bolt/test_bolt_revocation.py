@@ -3,12 +3,9 @@
 import pytest
 
 from bolt_nodes import bolt_listener
-from bolt_wire import BEGIN, GOODBYE, PULL, RECORD, RUN, SUCCESS, Wire, message, statement
+from bolt_wire import BEGIN, COMMIT, GOODBYE, PULL, RECORD, RUN, SUCCESS, Wire, message, statement
 from cypher_client import Cypher, outcome
 from identity_world import IdentityWorld
-
-# Less than the 5 seconds after which any idle transaction yields to a writer.
-IMPATIENT_MS = 4000
 
 
 @pytest.fixture
@@ -52,18 +49,21 @@ def test_a_result_that_is_being_sent_is_cut_off(world, root, key):
 
 
 @pytest.mark.parametrize("protocol", ["bolt", "http"])
-def test_its_transaction_holds_up_no_writer(world, root, key, protocol):
+def test_its_transaction_does_not_commit(world, root, key, protocol):
     graph = Cypher(root)
     graph.run("CREATE ({name: 'first'})")
     with Wire(world.node).log_on(key["api_key"]) as wire:
         if protocol == "bolt":
             wire.send(message(BEGIN, {}) + statement("CREATE ({name: 'revoked'})"))
             assert wire.tags(3) == 3 * [SUCCESS]
+            revoke(root, key)
+            wire.send(message(COMMIT))
+            assert wire.failure()["code"] == "Neo.ClientError.Security.Unauthorized"
         else:
-            Cypher(world.client(key["api_key"])).begin("CREATE ({name: 'revoked'})")
-        assert graph.send("CREATE ({name: 'too early'})", timeout_ms=100).status != 200
-        revoke(root, key)
-        graph.run("CREATE ({name: 'next'})", timeout_ms=IMPATIENT_MS)
+            transaction = Cypher(world.client(key["api_key"])).begin("CREATE ({name: 'revoked'})")
+            revoke(root, key)
+            assert transaction.commit().status == 401
+        graph.run("CREATE ({name: 'next'})")
     assert graph.column("MATCH (n) RETURN n.name ORDER BY n.name") == ["first", "next"]
 
 

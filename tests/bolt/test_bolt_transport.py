@@ -68,7 +68,7 @@ def test_malformed_parameters_fail_only_their_statement(open_node, padding):
             (b"\xd2\xff\xff\xff\xff", "end inside a value"),
             (b"\x82\xc3\x28", "not UTF-8"),
             (b"\x91" * 50_000 + b"\1", "nest at most"),
-            (b"\xb3\x58\1\1\1", "points are not supported"),
+            (b"\xb3\x58\1\1\1", "a coordinate must be a float"),
         ]:
             wire.send(statement("CREATE ()", padding=padding, p=packed) + message(RESET))
             assert reason in wire.failure()["message"]

@@ -1,6 +1,7 @@
 """`wagglectl graph import` reads the graph of a tenant's export back equal."""
 
 import json
+import re
 import subprocess
 from pathlib import Path
 
@@ -13,7 +14,13 @@ PLAIN += ["[]", "[1, 2]", "[x IN range(1, 9) | x / 2.0]", "[x IN range(1, 9) | x
 TYPED = ["date('2024-02-29')", "[date('0001-01-01')]", "localtime('01:02:03.000000004')", "time('01:02+05:30')"]
 TYPED += ["localdatetime('2024-01-01T00:00')", "datetime('2024-10-27T02:30+01:00[Europe/Berlin]')"]
 TYPED += ["duration({months: 14, days: -3, nanoseconds: -5})", "1.0 / 0", "[1.5, -1.0 / 0]", "0.0 / 0"]
+PLAIN += ["[x IN range(1, 64) | x / 2.0]", "[x IN range(1, 70) | x / 7.0]"]
+TYPED += ["point({x: 1, y: 0.1})", "[point({latitude: 5, longitude: 6, height: 7})]", "waggle.bytes([0, 255])"]
 INDEXES = [
+    "CREATE TEXT INDEX FOR (b:Bee) ON b.note",
+    "CREATE POINT INDEX FOR (b:Bee) ON b.v",
+    "CREATE LOOKUP INDEX FOR (n) ON EACH labels(n)",
+    "CREATE VECTOR INDEX FOR (h:Hive) ON h.v OPTIONS {indexConfig: {`vector.hnsw.m`: 8}}",
     "CREATE CONSTRAINT `one of` FOR (b:Bee) REQUIRE (b.n, b.kind) IS UNIQUE",
     "CREATE INDEX FOR ()-[r:`FEEDS ``X`]-() ON (r.v)",
     "CREATE FULLTEXT INDEX notes FOR (b:Bee|Hive) ON EACH [b.v, b.note] "
@@ -37,8 +44,9 @@ def load(world, *words):
 
 
 def entities(folder):
-    lines = map(json.loads, (folder / "#graph.jsonl").read_text().splitlines())
-    return {line["id"]: line["payload"] for line in lines if line["id"] != "schema"}
+    """Without the random stamps of embeddings."""
+    text = re.sub(r'(?<=[."])[0-9a-f]{16}"', '"', (folder / "#graph.jsonl").read_text())
+    return {line["id"]: line for line in map(json.loads, text.splitlines()) if line["id"] != "schema"}
 
 
 @pytest.mark.parametrize(("values", "form", "file"), [(PLAIN, "npy", "#graph.jsonl"), (PLAIN + TYPED, "jsonl", "")])
@@ -67,7 +75,7 @@ def test_a_damaged_export_writes_nothing(world, tmp_path):
         ("".join(text.splitlines(keepends=True)[:2]), "it has 1 of 3"),
         (text.replace("2024-01-01", "2024-13-01"), "'born' is malformed"),
         (text.replace('"end":1', '"end":5'), "not in the export"),
-        (text.replace('"version":1', '"version":2'), "newer wagglectl"),
+        (text.replace('"version":2', '"version":3'), "newer wagglectl"),
     ]:
         (tmp_path / "graph.jsonl").write_text(damaged)
         done = load(world, tmp_path / "graph.jsonl")

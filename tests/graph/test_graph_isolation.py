@@ -199,8 +199,9 @@ def test_no_name_selects_another_tenant(both):
         assert graph.value(f"CREATE (n:`{prefix}Bee`) RETURN labels(n)") == [f"{prefix}Bee"]
     for database in (acme, f"user_{acme}", "system", ":graph"):
         assert graph.send("MATCH (n) RETURN n", database=database).status in (400, 404)
-    for statement in (f"USE `{acme}` MATCH (n) RETURN n", "SHOW DATABASES", "SHOW USERS", "CREATE DATABASE x"):
+    for statement in (f"USE `{acme}` MATCH (n) RETURN n", "SHOW USERS", "CREATE DATABASE x"):
         assert graph.send(statement).status == 400
+    assert graph.rows("SHOW DATABASES YIELD name, aliases") == [["neo4j", ["waggle"]]]
     response = graph.send("MATCH (n) RETURN n", headers={"x-hivehub-user-id": acme})
     assert "acme" not in owners(response.body.decode(errors="replace"))
     assert both.stats("acme")["node_count"] == 5
@@ -209,13 +210,14 @@ def test_no_name_selects_another_tenant(both):
 def test_anothers_transaction_does_not_exist(both):
     own = both.graph("acme").begin("CREATE (:Pending)")
     birch = both.graph("birch")
-    birch.run("CREATE ()")  # acme holds only its own writer lock
+    birch.run("CREATE ()")
     absent = birch.begin()
     assert absent.rollback().status == 200
 
     def attempts(id):
         transaction = Transaction(birch.client, id)
-        for response in (transaction.send("MATCH (n) RETURN n"), transaction.commit(), transaction.rollback()):
+        kept = birch.client.post(f"{transaction.path}/keep-alive")
+        for response in (kept, transaction.send("MATCH (n) RETURN n"), transaction.commit(), transaction.rollback()):
             assert outcome(response) == (404, "TRANSACTION_NOT_FOUND")
             yield response.json()["message"].replace(id, "ID")
 

@@ -1,4 +1,4 @@
-"""A graph's records hold its indexed vectors too, so damage to a vector index loses nothing."""
+"""A graph's records hold its short vectors too, so damage to their index loses nothing."""
 
 import pytest
 
@@ -47,7 +47,7 @@ def test_the_graph_is_served_and_repaired(make_node, remedy):
     assert (rest["collections"], rest["vector_count"]) == (["docs"], 1) and rest["lost_points"][":graph"] > len(rows)
     assert wagglectl(node, "", "backup", "drill", rest["id"]).returncode == 0
     only_graph = wagglectl(node, "", "backup", "create", "none", "--skip-lost", "--collections", ":graph")
-    assert only_graph.returncode == 1 and "create them again" in only_graph.stderr
+    assert only_graph.returncode == 1 and "restore a backup" in only_graph.stderr
 
     if remedy == "index":
         graph.run("DROP INDEX scents")

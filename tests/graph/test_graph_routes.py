@@ -85,13 +85,11 @@ def test_malformed_requests(graph, client):
     start = b"\xa2" + pack("query") + pack("CREATE ({x: $x})") + pack("params") + b"\xa1" + pack("x")
     values = (
         *(b"", b"\x01\x01", b"\x81\xff", b"\xc7", b"\xd2\xff\xff\xff\xff", b"\xd6\x7f\xff\xff\xff", b"\xa1\x01\x01"),
-        *(b"\x91" * 100_000 + b"\x01", b"\xcc\x01a"),
+        *(b"\x91" * 100_000 + b"\x01", b"\xcc\x02a"),
         *map(
             pack, (Structure("N", [0, [], {}, "n0"]), Structure("D", []), Structure("D", [2**62]), Structure("t", [-1]))
         ),
-        *map(
-            pack, (Structure("i", [0, 0, "No/Zone"]), Structure("I", [0, 0, 10**6]), Structure("X", [7203, 1.0, 2.0]))
-        ),
+        *map(pack, (Structure("i", [0, 0, "No/Zone"]), Structure("I", [0, 0, 10**6]), Structure("X", [1, 1.0, 2.0]))),
     )
     for body in (b"", pack([]), pack({}), pack({"query": 1}), *(start + value for value in values)):
         assert client.post("/cypher", body, headers={"Content-Type": PACKSTREAM}).status == 400, body[:200]
@@ -292,7 +290,7 @@ def test_indexes(graph, client):
         ),
         *(
             {"type": "vector", **more}
-            for more in ({}, {"dimensions": 0}, {"dimensions": 2**32 + 2}, {"dimensions": 2, "unique": True})
+            for more in ({"dimensions": 0}, {"dimensions": 2**32 + 2}, {"dimensions": 2, "unique": True})
         ),
         {"type": "vector", "dimensions": 2, "similarity": "manhattan"},
         {"type": "vector", "dimensions": 2, "properties": ["x", "y"]},

@@ -125,13 +125,6 @@ def test_concurrent_increments_are_not_lost(world, graph):
     assert graph.column("MATCH (c:Counter) RETURN c.n") == [90]
 
 
-def test_an_idle_writer_yields_to_a_waiting_one(graph):
-    idle = graph.begin("CREATE (:Idle)")
-    graph.run("CREATE (:Waiting)")
-    assert outcome(idle.commit()) == GONE
-    assert graph.column("MATCH (n) RETURN labels(n)") == [["Waiting"]]
-
-
 def test_transactions_expire(start_world):
     world = start_world({"graph.transaction_idle_seconds": 1})
     idle = world.graph("acme").begin("CREATE ()")

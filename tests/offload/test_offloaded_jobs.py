@@ -74,12 +74,7 @@ def test_replicas_share_one_object_and_survive_their_leader(start_world, any_buc
     world = start_world(any_bucket, nodes=3)
     tenant = world.tenant()
     vectors = tenant.fill(rows=5000)
-
-    def has_balanced_leaders():
-        leaders = world.cluster.shards().values()
-        return len(set(leaders)) == len(leaders) > 1
-
-    Cluster.wait_until(has_balanced_leaders)  # Until then, the node that the test kills may have ceased to lead.
+    world.cluster.wait_for_balanced_leaders()  # Until then, the node that the test kills may have ceased to lead.
 
     def has_files_everywhere():
         tenant.client().seal("docs")  # Followers fetch only the present leader's files.

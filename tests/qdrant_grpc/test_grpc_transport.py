@@ -58,6 +58,8 @@ def connection(node):
 def test_health(connection):
     reply = connection.call(HEALTH, b"\x0a\x06qdrant", {"x-correlation-id": "mine"})
     assert (reply.status, reply.message, reply.metadata["x-correlation-id"]) == (OK, b"\x08\x01", "mine")
+    assert connection.call(HEALTH, b"\x0a\x0dqdrant.Points").status == OK
+    assert connection.call(HEALTH, b"\x0a\x05other").status == NOT_FOUND
 
 
 GZIP = {"grpc-encoding": "gzip"}

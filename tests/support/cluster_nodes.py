@@ -71,6 +71,10 @@ class Cluster:
         told = self.any().ok("GET", "/cluster/shard-distribution" + of_tenant)["shard_to_node"]
         return {line["shard_id"]: line["node_id"] for line in told if line["role"] == "leader"}
 
+    def wait_for_balanced_leaders(self):
+        """Until then a leadership can move at any time. It needs as many nodes as groups."""
+        self.wait_until(lambda: len(set(leaders := list(self.shards().values()))) == len(leaders) > 1)
+
     def leader_of(self, tenant):
         """The node that leads the shard in which the tenant is at home."""
         found = []

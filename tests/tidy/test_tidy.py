@@ -94,7 +94,9 @@ DOORS = {
     r"roaring/": ["storage/payload/row_bitmap.cpp"],
     r"hwy/": ["storage/index/"],
     r"faiss/": ["storage/index/"],
-    r"unicode/": ["storage/text/", "subprojects/graph_query/graph_query/values/unicode.cpp", "subprojects/graph_query/graph_query/temporal/zone_rules.cpp"],
+    r"unicode/": ["storage/text/", "subprojects/graph_query/graph_query/values/unicode.cpp", "subprojects/graph_query/graph_query/temporal/zone_rules.cpp",
+                  "subprojects/graph_query/graph_query/functions/apoc_dates.cpp"],
+    r"cctz/": ["subprojects/graph_query/graph_query/temporal/zone_rules.cpp"],
     r"pcre2": ["subprojects/graph_query/graph_query/values/regex.cpp"],
     r"libstemmer": ["storage/text/"],
     r"murmurhash": ["storage/text/bm25_vectors.cpp"],
@@ -103,7 +105,7 @@ DOORS = {
     # tools/mock-hub is the other side of the wire: it has doors of its own to HTTP, TLS and YAML.
     r"boost/beast": ["net/http/", "tools/mock-hub/server.cpp", "tools/mock-hub/event_sender.cpp"],
     r"boost/json": ["tools/mock-hub/json_access.hpp"],  # answers that are taken apart and spoiled need a model
-    r"openssl/|boost/asio/ssl": ["net/http/", "net/grpc/connection.cpp", "net/bolt/connection.cpp", "subprojects/base/base/sha256.cpp", "storage/seal/cipher.cpp", "storage/audit/audit_key.cpp", "cluster/control/peer_identity.cpp", "net/peers/peer_trust.", "net/peers/first_contact.", "tools/wagglectl/", "tools/mock-hub/server"],
+    r"openssl/|boost/asio/ssl": ["net/http/", "net/grpc/connection.cpp", "net/bolt/connection.cpp", "subprojects/base/base/sha256.cpp", "storage/seal/cipher.cpp", "storage/graph/property_codec.cpp", "storage/audit/audit_key.cpp", "cluster/control/peer_identity.cpp", "net/peers/peer_trust.", "net/peers/first_contact.", "tools/wagglectl/", "tools/mock-hub/server"],
     r"nghttp2/": ["net/grpc/http2_session.cpp"],
     r"protozero/": ["net/grpc/protobuf.hpp"],
     r"yaml-cpp": ["subprojects/config/", "tools/mock-hub/seed_file.cpp", "tools/wagglectl/documents/front_matter.cpp"],

@@ -1,8 +1,9 @@
 """Cypher on a generated social graph: Waggle beside Neo4j over Bolt, and Ladybug in process. Then the cost of
-multi-tenant mode.
+multi-tenant mode, and a GraphRAG workload beside Neo4j.
 
 BENCH_ROWS (default 1,000,000) is the number of relationships. BENCH_SECONDS (5) is the slower server's time for all
-rounds of a workload. BENCH_PARTS selects `engines` or `tenancy`. The run fails if one of Waggle's answers differs.
+rounds of a workload. BENCH_PARTS selects `engines`, `tenancy` or `graphrag`, which has a twentieth as many chunks.
+The run fails if one of Waggle's answers differs.
 """
 
 import contextlib
@@ -19,7 +20,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from support import cypher_engines, graph_floods, harness, neo4j_server, social_graph
+from support import cypher_engines, graph_floods, graphrag, harness, neo4j_server, social_graph
 from support.cypher_engines import Cost, Engine
 from support.neo4j_server import COLLECTOR_THREADS, COMPILER_THREADS, Neo4jServer
 from support.report import Report, head, shown
@@ -28,7 +29,7 @@ from support.social_graph import Parameters, Rows, SocialGraph, Workload
 import tenants
 
 RELATIONSHIPS = int(os.environ.get("BENCH_ROWS", "1000000"))
-PARTS = os.environ.get("BENCH_PARTS", "engines,tenancy").split(",")
+PARTS = os.environ.get("BENCH_PARTS", "engines,tenancy,graphrag").split(",")
 ROUNDS, TENANCY_ROUNDS = 5, 10
 TURN_SECONDS, TENANCY_TURN_SECONDS = harness.SECONDS / ROUNDS, harness.SECONDS / 50
 BATCH = min(10_000, RELATIONSHIPS // 20)
@@ -179,7 +180,7 @@ def warm_up(contest: Contest, jvm: Neo4jServer, counts: dict[Workload, int], sec
     return counts
 
 
-def rates(name: str, ours: list[Cost], neo4j: list[Cost], ladybug: list[Cost]) -> Row:
+def rates(name: str, ours: list[Cost], neo4j: list[Cost], ladybug: list[Cost] | None = None) -> Row:
     ratios = [a.rate / b.rate for a, b in zip(ours, neo4j, strict=True)]
     return {
         "workload": name,
@@ -189,7 +190,7 @@ def rates(name: str, ours: list[Cost], neo4j: list[Cost], ladybug: list[Cost]) -
         "in_rounds": f"{min(ratios):.2f} to {max(ratios):.2f}",
         "Waggle_CPU_µs": total(ours).cpu_us,
         "Neo4j_CPU_µs": total(neo4j).cpu_us,
-        "Ladybug_per_s": total(ladybug).rate,
+        **({"Ladybug_per_s": total(ladybug).rate} if ladybug else {}),
     }
 
 
@@ -342,10 +343,61 @@ def compare_modes(report: MarkdownReport, graph: SocialGraph, root: Path) -> int
     return differing
 
 
+def seconds_to_first_answers(node: Any, corpus: graphrag.Corpus) -> list[float]:
+    """From the start of the process: of a look-up, and of the search that follows it."""
+    node.stop()
+    began, seconds = time.perf_counter(), []
+    node.start()
+    for query in ("MATCH (c:Chunk {id: 1}) RETURN c.text", graphrag.SEARCH):
+        node.call("POST", "/cypher", {"query": query, "params": {"vector": corpus.vectors[0].tolist()}})
+        seconds.append(time.perf_counter() - began)
+    return seconds
+
+
+def compare_graphrag(report: MarkdownReport, _: SocialGraph, root: Path) -> int:
+    """A wrong answer ends the run."""
+    corpus = graphrag.Corpus(RELATIONSHIPS // 20)
+    raw_mib = corpus.vectors.nbytes / 2**20
+    with (
+        contextlib.closing(
+            Neo4jServer(root / "neo4j", harness.free_port(), 64 + int(1.5 * raw_mib), heap_mib=1024)
+        ) as jvm,
+        waggle(root / "waggle") as (node, protocols),
+        cypher_engines.served("Neo4j", jvm.process.pid, f"bolt://127.0.0.1:{jvm.port}") as neo4j,
+    ):
+        jvm.wait_until_started()
+        ours = protocols["Bolt"]
+        work = graphrag.GraphRag(corpus, ours, neo4j)
+        measured = {
+            "load and index chunks": work.load(),
+            "merge entities": work.merge(),
+            "search and two hops": work.search(max(20, int(100 * harness.SECONDS))),
+            "set one property": work.set_one_property(),
+        }
+        report.table("GraphRAG", [rates(name, costs[ours], costs[neo4j]) for name, costs in measured.items()])
+        graphrag.wait_until_idle(ours)
+        sizes = [
+            {
+                "engine": engine.name,
+                "recall": work.recall[engine],
+                "resident_MiB": engine.memory_mib("VmRSS"),
+                "anonymous_MiB": engine.memory_mib("RssAnon"),
+                "disk_MiB": graphrag.disk_mib(folder),
+            }
+            for engine, folder in ((ours, root / "waggle"), (neo4j, root / "neo4j/data"))
+        ]
+        report.table(f"{len(corpus.names):,} chunks with {raw_mib:.0f} MiB of vectors", sizes)
+        look_up, search = seconds_to_first_answers(node, corpus)
+        report.note(
+            f"After a restart, Waggle answers a look-up in {look_up:.2f} s, and a search in {search:.2f} s (target 2)."
+        )
+    return 0
+
+
 def main() -> None:
-    parts = {"engines": compare_engines, "tenancy": compare_modes}
+    parts = {"engines": compare_engines, "tenancy": compare_modes, "graphrag": compare_graphrag}
     if not set(PARTS) <= set(parts):
-        sys.exit(f"BENCH_PARTS takes {' and '.join(parts)}, with a comma between them")
+        sys.exit(f"BENCH_PARTS takes {', '.join(parts)}, with commas between them")
     cypher_engines.cypher_client()
     os.sched_setaffinity(0, {1})
     graph = SocialGraph(RELATIONSHIPS)

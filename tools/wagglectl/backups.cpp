@@ -97,7 +97,7 @@ outcome<exit_code> tell_made(command_context& context, const outcome<json_value>
   if (const auto lost = (*job)["backup"]["lost_points"]; !lost.missing())
     context.io.err << "warning: lost points were left out: " << printable(lost.to_text()) << '\n';
   if ((*job)["backup"]["lost_points"][":graph"].present())
-    context.io.err << "warning: the whole graph was left out; drop its vector indexes, create them again, and make another backup\n";
+    context.io.err << "warning: the whole graph was left out; repair its vectors as the runbook says, and make another backup\n";
   return exit_code::ok;
 }
 }  // namespace

@@ -26,7 +26,7 @@ std::string damage_remedy(json_value report, bool has_peers) {
   const bool has_tenant = tenant.find_first_not_of("0-") != std::string::npos;
   if (text_of(report["collection"]) == ":graph")
     return first +
-           "drop the graph's vector indexes and create them again, which loses nothing, or run `wagglectl backup " +
+           "set the graph's damaged embeddings again and recreate its vector indexes, or run `wagglectl backup " +
            (has_tenant ? "--user " + tenant + " " : "") + "restore ID --overwrite --collections :graph`" + runbook +
            "vectors-of-the-graph-are-damaged";
   if (!report["collection"].is_string())

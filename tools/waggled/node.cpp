@@ -424,7 +424,7 @@ result<void> node::listen() {
   }
   if (const auto& [address, advertise, agent] = config_.bolt; !address.empty()) {
     auto options = http_options_at(address, config_, "bolt");
-    options.protocol = bolt::protocol_for(agent.empty() ? std::string("Waggle/") + waggle_version : agent, advertise);
+    options.protocol = bolt::protocol_for(agent.empty() ? std::string("Waggle/") + waggle_version : agent, advertise, config_.graph.transaction_idle_seconds);
     front_->bolt_server = std::make_unique<http_server>(std::move(options), contexts(), *front_->pipeline);
     if (auto listening = front_->bolt_server->start(); !listening) return listening;
     log_event(log_level::info, "bolt", "Bolt has a listener", {{"port", front_->bolt_server->port()}});

@@ -67,7 +67,7 @@ const checks = {
   async errors(session) {
     await assert.rejects(session.run("RETURN"), { code: "Neo.ClientError.Statement.SyntaxError", retryable: false });
     await assert.rejects(driver.executeQuery("MATCH (a:A) DELETE a"), { code: "Neo.ClientError.Schema.ConstraintValidationFailed" });
-    await assert.rejects(session.run("RETURN $point", { point: new types.Point(int(7203), 1, 2) }), /points are not supported/);
+    await assert.rejects(session.run("RETURN $point", { point: new types.Point(int(1), 1, 2) }), /parameter is not valid/);
     assert.equal(await count(), 3);
   },
 

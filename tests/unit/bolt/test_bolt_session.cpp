@@ -164,7 +164,8 @@ TEST_CASE("the routes decide a logon, and nothing else is allowed before it") {
   conversation c;
   c.feed(handshake("\0\0\4\5"s));
   c.sent.clear();
-  CHECK(c.say({"01<{user_agent:x}>"}) == lines{"70<{server:Agent/1,connection_id:c,hints:{}}>"});
+  CHECK(c.say({"01<{user_agent:x}>"}) ==
+        lines{"70<{server:Agent/1,connection_id:c,hints:{connection.recv_timeout_seconds:120}}>"});
   SUBCASE("a good key, and then another") {
     CHECK(c.say({"6a<{scheme:bearer,credentials:one}>"}) == lines{ok});
     CHECK(c.calls == lines{"POST /cypher {query:RETURN 1,read_only:true}"});
@@ -193,7 +194,8 @@ TEST_CASE("Bolt 5.0 logs on with HELLO") {
   conversation c;
   c.feed(handshake("\0\0\0\5"s));
   c.sent.clear();
-  CHECK(c.say({"01<{scheme:basic,credentials:k}>"}) == lines{"70<{server:Agent/1,connection_id:c,hints:{}}>"});
+  CHECK(c.say({"01<{scheme:basic,credentials:k}>"}) ==
+        lines{"70<{server:Agent/1,connection_id:c,hints:{connection.recv_timeout_seconds:120}}>"});
   CHECK(c.server.authorization() == "Bearer k");
   CHECK(c.say({"6b<>"}) == lines{"ClientError.Request.InvalidFormat"});
 }

@@ -27,11 +27,12 @@ write_outcome restore(graph_world& w, std::vector<point> points) {
   return w.machine.one(swap);
 }
 
-std::size_t points_with_vectors(graph_world& w) {
+std::size_t points_with_vectors(graph_world& w, std::string_view space = "v0") {
   std::size_t count = 0;
   const auto [begin, end] = tenant_keyspace::of_verified_owner(w.who).range(w.id, shard_id{}, 'P');
   const auto visit = [&](std::string_view, std::string_view bytes) {
-    count += decode_point("", bytes).value().data.named.size();
+    const auto record = decode_point("", bytes).value();
+    count += static_cast<std::size_t>(std::ranges::count(record.data.named, space, &named_vector::name));
     return true;
   };
   REQUIRE(w.machine.kv().scan(kv_family::points, begin, end, visit).has_value());
@@ -208,8 +209,8 @@ TEST_CASE("graph: a load ends when its indexes outgrow the node's memory") {
 
 TEST_CASE("graph: a vector index is filled and emptied in steps, also across a reload") {
   graph_world w;
-  constexpr std::size_t nodes = 1500;
-  REQUIRE(w.run("UNWIND range(1, 1500) AS i CREATE (:D {e: [x IN range(1, 512) | toFloat(x + i)]})").code == ec::ok);
+  constexpr std::size_t nodes = 4500;
+  REQUIRE(w.run("UNWIND range(1, 4500) AS i CREATE (:D {e: [x IN range(1, 512) | toFloat(x + i)]})").code == ec::ok);
   const auto finish_rewrite = [&w] {
     int steps = 0;
     for (w.version = w.load().value(); w.version->schema->pending; w.version = w.load().value(), ++steps)
@@ -234,5 +235,6 @@ TEST_CASE("graph: a vector index is filled and emptied in steps, also across a r
   REQUIRE(w.run("DROP INDEX v").code == ec::ok);
   finish_rewrite();
   CHECK(points_with_vectors(w) == 0);
+  CHECK(points_with_vectors(w, "d512") == nodes);
   check_account_is_exact(w);
 }

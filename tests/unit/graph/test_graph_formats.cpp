@@ -3,9 +3,11 @@
 #include <cstdlib>
 #include <fstream>
 #include <sstream>
+#include <tuple>
 
 #include "graph_query/values/printing.hpp"
 #include "graph_world.hpp"
+#include "storage/format_gate.hpp"
 #include "storage/graph/property_codec.hpp"
 
 using namespace graph_test;
@@ -53,6 +55,10 @@ TEST_CASE("graph format: a property keeps its type and its value") {
                                        R"('a\u0000"\\\n😀')",
                                        "[]",
                                        "[1, 2.0]",
+                                       "point({x: 0.1, y: -0.0})",
+                                       "[point({latitude: 1, longitude: 2, height: 3})]",
+                                       "waggle.bytes([])",
+                                       "waggle.bytes([0, 255, 7, 8])",
                                        "[x IN range(0, 9) | x / 2.0]",
                                        "[x IN range(0, 9) | x / 3.0]",
                                        "[x IN range(0, 9) | x / 0.0]",
@@ -79,6 +85,7 @@ TEST_CASE("graph format: a property keeps its type and its value") {
 }
 
 TEST_CASE("graph format: a commit is log entry 7, with points of graph format 1") {
+  format_gate::active_version() = format_gate::release_0_2;
   graph_world w;
   w.limits.graph = {100, std::nullopt, 1 << 20};
   auto after = commit_of(w.version, R"(
@@ -97,6 +104,10 @@ TEST_CASE("graph format: a commit is log entry 7, with points of graph format 1"
   index_on("e", gq::index_kind::vector, 8);
   index_on("s", gq::index_kind::fulltext, 0);
   auto commit = make_commit(w.version, g->checkpoint(), {{0, 1}, {0}, true}, test_options);
+  format_gate::active_version() = format_gate::newest;
+  // Release 0.2.0 wrote a node once more when a new index covered it.
+  auto& points = std::get<upsert_points_op>(commit.ops.back()).points;
+  points.insert(points.begin() + 3, point(points.front()));
   commit.ops.front() = commit_graph_op{0, 0x8000'0000'0000'0001, "response"};
 
   const auto logged = golden_bytes("log_entry_v7.bin", encode_entry(w.entry_of(commit)));
@@ -105,6 +116,34 @@ TEST_CASE("graph format: a commit is log entry 7, with points of graph format 1"
   CHECK(read.limits.graph == w.limits.graph);
   REQUIRE(w.machine.one(read).code == ec::ok);
   CHECK(contents_of(*w.load().value()) == contents_of(*commit.version));
+}
+
+TEST_CASE("graph format: points of graph format 2 hold embeddings, points and bytes") {
+  graph_world w;
+  const auto made = commit_of(w.version, "CREATE (:A {p: point({x: 1, y: 2}), b: waggle.bytes([0, 255])})");
+  const auto g = gq::memory_graph::fork(made.version->data);
+  gq::graph_writer writer(*g);
+  auto record = *g->node(0);
+  for (const auto& [key, stamp, divisor] : {std::tuple("indexed", 1, 2), {"plain", 2, 4}, {"doubles", 3, 3}}) {
+    const auto fresh = evaluated("[x IN range(1, 64) | x / " + std::to_string(divisor) + ".0]");
+    auto shape = fresh.as_embedding().shape;
+    shape.stamp = stamp;
+    record.properties.push_back(
+        {writer.intern(key), gq::value::of(std::make_shared<gq::embedding>(shape, *fresh.as_embedding().packed()))});
+  }
+  g->put(0, std::move(record));
+  writer.create_index(
+      {"v", gq::entity_kind::node, writer.intern("A"), {writer.intern("indexed")}, false, gq::index_kind::vector},
+      false);
+  auto commit = make_commit(w.version, g->checkpoint(), {{0}, {}, true}, test_options);
+  commit.ops.front() = commit_graph_op{0, 0x8000'0000'0000'0001, ""};
+
+  REQUIRE(
+      w.machine.one(decode_entry(golden_bytes("graph_points_v2.bin", encode_entry(w.entry_of(commit)))).value()).code ==
+      ec::ok);
+  const auto loaded = w.load().value();
+  CHECK(loaded->embeddings == 3);
+  CHECK(contents_of(*loaded) == contents_of(*commit.version));
 }
 
 TEST_CASE("graph format: a graph makes tenant record and usage mark 8") {

@@ -4,10 +4,13 @@
 package main
 
 import (
+	"encoding/base64"
+	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"io"
 	"log"
+	"math"
 	"net/url"
 	"os"
 	"runtime"
@@ -36,8 +39,8 @@ type connection interface {
 	run(statement string, parameters map[string]any) (any, error)
 }
 
-// withIntegers replaces the numbers of a decoded value. The benchmark has no others than integers.
-func withIntegers(value any) any {
+// asParameter replaces the numbers of a decoded value, which are integers, and its vectors, which are {"float32s": BASE64}.
+func asParameter(value any) any {
 	switch typed := value.(type) {
 	case json.Number:
 		integer, err := typed.Int64()
@@ -45,14 +48,27 @@ func withIntegers(value any) any {
 		return integer
 	case []any:
 		for i, item := range typed {
-			typed[i] = withIntegers(item)
+			typed[i] = asParameter(item)
 		}
 	case map[string]any:
+		if packed, found := typed["float32s"].(string); found {
+			return unpackFloats(packed)
+		}
 		for key, member := range typed {
-			typed[key] = withIntegers(member)
+			typed[key] = asParameter(member)
 		}
 	}
 	return value
+}
+
+func unpackFloats(packed string) []float64 {
+	bytes, err := base64.StdEncoding.DecodeString(packed)
+	check(err)
+	numbers := make([]float64, len(bytes)/4)
+	for i := range numbers {
+		numbers[i] = float64(math.Float32frombits(binary.LittleEndian.Uint32(bytes[4*i:])))
+	}
+	return numbers
 }
 
 func cpuSeconds() float64 {
@@ -116,7 +132,7 @@ func main() {
 		}
 		check(err)
 		for _, parameters := range work.Parameters {
-			withIntegers(parameters)
+			asParameter(parameters)
 		}
 		for len(connections) < work.Connections {
 			opened, err := connect(address, key)

@@ -37,8 +37,6 @@ SETTINGS = {
     "dbms.usage_report.enabled": "false",
     "server.bolt.telemetry.enabled": "false",
     "client.allow_telemetry": "false",
-    # Otherwise it asks for a timeout on reads, for which the Go driver starts a goroutine each time.
-    "server.bolt.connection_keep_alive_for_requests": "OFF",
 }
 COMPILER_THREADS, COLLECTOR_THREADS = ("C1 Compiler", "C2 Compiler"), ("GC Thread", "G1 ", "VM Thread")
 
@@ -56,15 +54,15 @@ def jars() -> Path:
     return directory
 
 
-def java(home: Path, settings: dict[str, str]) -> list[str]:
+def java(home: Path, settings: dict[str, str], heap_mib: int = HEAP_MIB) -> list[str]:
     """Prepares a home directory, and returns the command that lacks only a class and its arguments."""
     (home / "conf").mkdir(parents=True)
     lines = [f"{key}={value}\n" for key, value in {**SETTINGS, **settings}.items()]
     (home / "conf/neo4j.conf").write_text("".join(lines))
     # With a file of hosts, the JVM asks no name server.
     (home / "hosts").write_text(f"127.0.0.1 localhost {os.uname().nodename}\n")
-    options = [f"-Xms{HEAP_MIB}m", f"-Xmx{HEAP_MIB}m", f"-Djdk.net.hosts.file={home}/hosts", *JVM_OPTIONS]
-    return ["taskset", "-c", "0", "java", *options, "-cp", f"{jars()}/*"]
+    options = [f"-Xms{heap_mib}m", f"-Xmx{heap_mib}m", f"-Djdk.net.hosts.file={home}/hosts", *JVM_OPTIONS]
+    return ["taskset", "-c", "0", "java", *options, "-cp", f"{jars()}/*:{home}/plugins/*"]
 
 
 def import_offline(home: Path, people: Path, relationships: Path) -> float:
@@ -82,13 +80,16 @@ def import_offline(home: Path, people: Path, relationships: Path) -> float:
 
 
 class Neo4jServer:
-    def __init__(self, home: Path, port: int, page_cache_mib: int) -> None:
+    def __init__(
+        self, home: Path, port: int, page_cache_mib: int, more: dict[str, str] | None = None, heap_mib: int = HEAP_MIB
+    ) -> None:
         self.home, self.port = home, port
         settings = {
+            **(more or {}),
             "server.bolt.listen_address": f"127.0.0.1:{self.port}",
             "server.memory.pagecache.size": f"{page_cache_mib}m",
         }
-        command = [*java(home, settings), "org.neo4j.server.CommunityEntryPoint"]
+        command = [*java(home, settings, heap_mib), "org.neo4j.server.CommunityEntryPoint"]
         with (home / "output").open("w") as output:
             self.process = subprocess.Popen(
                 [*command, f"--home-dir={home}", f"--config-dir={home}/conf"], stdout=output, stderr=output

@@ -12,6 +12,7 @@
 #include "base/text_out.hpp"
 #include "graph_query/error.hpp"
 #include "graph_query/values/printing.hpp"
+#include "storage/graph/embedding_points.hpp"
 #include "storage/graph/entity_codec.hpp"
 #include "storage/graph/property_codec.hpp"
 #include "tools/wagglectl/import/record_reader.hpp"
@@ -32,6 +33,8 @@ std::string_view tag_of(const gq::value& scalar) {
     case gq::value_type::local_datetime: return "localdatetime";
     case gq::value_type::datetime: return "datetime";
     case gq::value_type::duration: return "duration";
+    case gq::value_type::point: return "point";
+    case gq::value_type::bytes: return "bytes";
     case gq::value_type::floating: return std::isfinite(scalar.as_number()) ? "plain" : "over_zero";
     default: return "plain";
   }
@@ -41,10 +44,27 @@ bool needs_tags(const gq::value& value) {
   return value.is(gq::value_type::list) ? std::ranges::any_of(value.as_list(), needs_tags) : tag_of(value) != "plain";
 }
 
+void write_point(json_writer& w, const gq::spatial_point& p) {
+  w.begin_object().member("srid", p.system().srid);
+  for (std::size_t i = 0; i < p.coordinates().size(); ++i)
+    w.member_raw(gq::axis_names.at(i), gq::scalar_text(gq::value::floating(p.coordinates()[i])));
+  w.end_object();
+}
+
+void write_bytes(json_writer& w, std::string_view bytes) {
+  w.begin_array();
+  for (const auto byte : bytes) w.value(std::int64_t{static_cast<unsigned char>(byte)});
+  w.end_array();
+}
+
 void write_scalar(json_writer& w, const gq::value& scalar, bool tagged) {
   const auto tag = tag_of(scalar);
   if (tagged) w.begin_object().key(tag);
-  if (tag == "over_zero")
+  if (tag == "point")
+    write_point(w, scalar.as_point());
+  else if (tag == "bytes")
+    write_bytes(w, scalar.as_string());
+  else if (tag == "over_zero")
     w.raw(std::isnan(scalar.as_number()) ? "0" : scalar.as_number() > 0 ? "1" : "-1");
   else if (tag == "plain" && !scalar.is(gq::value_type::string))
     w.raw(gq::scalar_text(scalar));
@@ -74,6 +94,20 @@ std::optional<gq::value> stored_property(json_value json) {
   }
 }
 
+/// Of the point of an embedding.
+std::string packed_numbers(json_value exported) {
+  point p;
+  p.payload = exported["payload"].to_text();
+  if (const auto named = exported["named_vectors"]; named.is_object() && named.size() != 0) {
+    auto& numbers = p.named.emplace_back().values;
+    if (const json_value first((*named.as_object().begin()).value); first.is_array())
+      for (const auto element : first.as_array())
+        if (const json_value number(element); number.is_number())
+          numbers.push_back(static_cast<float>(number.as_double()));
+  }
+  return packed_numbers_of(p);
+}
+
 /// Always quoted, so that no name is read as a keyword.
 std::string cypher_name(json_value name) {
   const auto text = gq::quoted_name(text_of(name));
@@ -91,21 +125,30 @@ std::string cypher_names(json_value names, std::string_view prefix, std::string_
 /// None for the constraint on external ids, which has no label, and which every import creates.
 std::optional<std::string> index_statement(json_value index) {
   const auto labels = cypher_names(index["labels"], "", "|");
+  const auto type = text_of(index["type"]);
+  const bool is_node = text_of(index["entity"]) == "node";
+  if (type == "lookup")
+    return fmt::format("CREATE LOOKUP INDEX {} IF NOT EXISTS FOR {}", cypher_name(index["name"]),
+                       is_node ? "(e) ON EACH labels(e)" : "()-[e]-() ON EACH type(e)");
   if (labels.empty()) return std::nullopt;
   const auto keys = cypher_names(index["properties"], "e.", ", ");
   const auto head = cypher_name(index["name"]) + " IF NOT EXISTS FOR " +
-                    (text_of(index["entity"]) == "node" ? "(e:" + labels + ")" : "()-[e:" + labels + "]-()");
+                    (is_node ? "(e:" + labels + ")" : "()-[e:" + labels + "]-()");
   const auto literal = [&](const char* name) {
     return gq::literal_text(gq::value::string(std::string(text_of(index[name]))));
   };
-  if (text_of(index["type"]) == "fulltext")
+  if (type == "fulltext")
     return fmt::format("CREATE FULLTEXT INDEX {} ON EACH [{}] OPTIONS {{indexConfig: {{`fulltext.analyzer`: {}}}}}",
                        head, keys, literal("analyzer"));
-  if (text_of(index["type"]) == "vector")
-    return fmt::format(
-        "CREATE VECTOR INDEX {} ON {} OPTIONS {{indexConfig: {{`vector.dimensions`: {}, `vector.similarity_function`: "
-        "{}}}}}",
-        head, keys, number_of(index["dimensions"]), literal("similarity"));
+  if (type == "vector") {
+    auto config = "`vector.similarity_function`: " + literal("similarity");
+    for (const auto& [member, option] : {std::pair{"dimensions", "dimensions"},
+                                         {"hnsw_m", "hnsw.m"},
+                                         {"hnsw_ef_construction", "hnsw.ef_construction"}})
+      if (index[member].present()) config += fmt::format(", `vector.{}`: {}", option, number_of(index[member]));
+    return fmt::format("CREATE VECTOR INDEX {} ON {} OPTIONS {{indexConfig: {{{}}}}}", head, keys, config);
+  }
+  if (type == "text" || type == "point") return fmt::format("CREATE {} INDEX {} ON ({})", type, head, keys);
   if (index["unique"].is_bool() && index["unique"].as_bool())
     return fmt::format("CREATE CONSTRAINT {} REQUIRE ({}) IS UNIQUE", head, keys);
   return fmt::format("CREATE INDEX {} ON ({})", head, keys);
@@ -115,13 +158,14 @@ class export_source final : public graph_source {
  public:
   using graph_source::graph_source;
 
-  /// The first pass finds the nodes' ids, and the properties that need tags in any record.
+  /// The first pass finds the nodes' ids, the embeddings, and the properties that need tags in any record.
   result<void> open() override {
     if (files_.size() > 1 || argument_.kind != entity_kind::unknown || settings_.options.create_nodes)
       return failure(ec::bad_request,
                      "give an export as an argument of its own, without --nodes, --relationships or --create-nodes");
     layout_.emplace_back("format", "Waggle export");
     const auto read = scan_file(files_.front(), [](const graph_record&) { return true; });
+    has_embeddings_ = true;
     return read ? result<void>() : read.error();
   }
 
@@ -130,7 +174,7 @@ class export_source final : public graph_source {
     const auto stream = stream_of(file, "jsonl");
     if (!stream) return stream.error();
     std::string line;
-    std::uint64_t expected = 0, records = 0;
+    std::uint64_t expected = 0, records = 0, expected_embeddings = 0;
     for (std::uint64_t position = 1;; ++position) {
       const auto status = (*stream)->input().read_line(line, record_bytes_max);
       if (!status) return status.error();
@@ -140,8 +184,12 @@ class export_source final : public graph_source {
       const auto point = parsed ? *parsed : json_value();
       const auto payload = point["payload"];
       if (const auto id = text_of(point["id"]); id == "graph") {
-        if (number_of(payload["version"]) != 1) return failure(ec::parse_error, "its version needs a newer wagglectl");
+        if (const auto version = number_of(payload["version"]); version != 1 && version != 2)
+          return failure(ec::parse_error, "its version needs a newer wagglectl");
         expected += number_of(payload["nodes"]) + number_of(payload["relationships"]);
+        expected_embeddings = number_of(payload["embeddings"]);
+      } else if (id.starts_with(embedding_id_prefix)) {
+        if (!has_embeddings_) embeddings_.emplace(id, packed_numbers(point));
       } else if (id == "schema") {
         read_indexes(payload["indexes"]);
       } else {
@@ -151,6 +199,9 @@ class export_source final : public graph_source {
         if (!visit(record_)) return false;
       }
     }
+    if (records >= expected && embeddings_.size() < expected_embeddings)
+      return failure(ec::parse_error,
+                     fmt::format("it is cut off: it has {} of {} embeddings", embeddings_.size(), expected_embeddings));
     if (records >= expected) return true;
     return failure(ec::parse_error,
                    fmt::format("it is cut off: it has {} of {} nodes and relationships", records, expected));
@@ -178,11 +229,19 @@ class export_source final : public graph_source {
     if (!properties.is_object()) return;
     for (const auto member : properties.as_object()) {
       if (is_node && member.key == "_id") continue;
-      const auto value = stored_property(json_value(member.value));
+      const auto shape = read_embedding_reference(json_value(member.value));
+      if (shape && !has_embeddings_) continue;
+      const auto value = shape ? embedding_of(*key, *shape) : stored_property(json_value(member.value));
       if (!value) return reject("its property " + in_quotes(member.key) + " is malformed");
       if (needs_tags(*value)) temporal_.emplace(member.key, property_type{value_kind::tagged});
       add_property(member.key, "", property_json(*value, temporal_.contains(member.key)));
     }
+  }
+
+  std::optional<gq::value> embedding_of(entity_key owner, const gq::embedding::layout& shape) const {
+    const auto found = embeddings_.find(embedding_point_id(owner, shape.stamp));
+    if (found == embeddings_.end() || found->second.size() != shape.bytes()) return std::nullopt;
+    return gq::readable(gq::value::of(std::make_shared<gq::embedding>(shape, found->second)));
   }
 
   void read_node(gq::entity_id number, json_value own_id, json_value labels) {
@@ -208,6 +267,9 @@ class export_source final : public graph_source {
 
   json_parser parser_;
   std::unordered_map<gq::entity_id, std::string> ids_;  ///< as JSON
+  /// Their packed numbers by the id of their point. They follow the entities, so the first pass leaves them out.
+  std::unordered_map<std::string, std::string> embeddings_;
+  bool has_embeddings_ = false;
 };
 }  // namespace
 
@@ -227,7 +289,8 @@ std::unique_ptr<graph_source> make_export_source(source_argument argument, std::
 std::string untagged(const std::string& property) {
   constexpr std::string_view item =
       "coalesce(i.plain, i.over_zero / 0.0, date(i.date), localtime(i.localtime), time(i.time), "
-      "localdatetime(i.localdatetime), datetime(i.datetime), duration(i.duration))";
+      "localdatetime(i.localdatetime), datetime(i.datetime), duration(i.duration), point(i.point), "
+      "waggle.bytes(i.bytes))";
   return fmt::format("coalesce(head([i IN {0}.one | {1}]), [i IN {0}.many | {1}])", property, item);
 }
 

@@ -64,7 +64,7 @@ move_witness::objection move_witness::look(move_question asked) {
   const auto expected = asked.what == kind::prepared ? tenant_move::phase::gathering : tenant_move::phase::crossing;
   if (!move || move->number != asked.number || move->now != expected) co_return "has not learned of the move yet";
   if (asked.what == kind::quiet) {
-    // A running writer may be waiting for a transaction whose next request the cutover holds back.
+    // A statement in batches could hold up the cutover for an hour.
     with_.end_transactions(move->tenant);
     if (with_.handovers.suspend_for_move(move->tenant)) co_return "is still running a backup or restore of the tenant";
     co_return with_.has_requests(move->tenant) ? "is still answering a request of the tenant" : "";

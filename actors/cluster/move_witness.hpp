@@ -28,7 +28,7 @@ class move_witness {
     std::uint64_t self;
     std::function<bool(const tenant_id&)> has_requests;
     warm_replicas& warm;
-    /// Rolls back the tenant's open graph transactions.
+    /// Rolls back the tenant's open graph transactions, and ends its statements in batches.
     std::function<void(const tenant_id&)> end_transactions;
     handover_gate& handovers;
   };

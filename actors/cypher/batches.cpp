@@ -83,9 +83,23 @@ class batch_run {
  private:
   // ---- the coroutine's side
 
+  /// The statement can run far longer than a request is otherwise trusted, or waited for.
+  reply<void> may_go_on() {
+    constexpr std::int64_t recheck_us = 1'000'000;
+    if (session_.graph().interruptions() != interruptions_)
+      co_return failure(ec::conflict, "The tenant is being moved");
+    const auto now_us = system_clock().steady_us();
+    if (!statement_.request.is_revoked || now_us - checked_us_ < recheck_us) co_return result<void>();
+    checked_us_ = now_us;
+    const bool is_revoked = co_await statement_.request.is_revoked();
+    if (is_revoked) co_return failure(ec::forbidden, "The key was revoked, or its tenant suspended");
+    co_return result<void>();
+  }
+
   /// Commits the batch if there is one, or else takes the writer lock.
   reply<void> serve() {
     if (!batch_) {
+      if (const auto allowed = co_await may_go_on(); !allowed) co_return allowed;
       auto turn = co_await session_.begin_write(conflicts_ > 0);
       if (!turn) co_return turn.error();
       turn_ = std::move(*turn);
@@ -201,6 +215,8 @@ class batch_run {
   write_turn turn_;
   std::optional<graph_commit> batch_;
   result<void> answer_;
+  std::uint64_t interruptions_ = session_.graph().interruptions();
+  std::int64_t checked_us_ = system_clock().steady_us();
   int conflicts_ = 0;
   std::size_t committed_ = 0;
   std::optional<failure> refusal_;

@@ -33,7 +33,7 @@ struct statement_request {
   bool read_only = false;
   result_format format;
   const graph_query::procedure_catalog* procedures = nullptr;
-  /// For an explicit transaction.
+  /// For an explicit transaction, or between batches.
   revocation_check is_revoked = nullptr;
   /// Gives the next batch of IN TRANSACTIONS a deadline of its own. Null if the client has set one for the whole.
   std::function<void()> renew_deadline = nullptr;

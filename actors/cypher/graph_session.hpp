@@ -109,7 +109,8 @@ class graph_session {
   graph_session(context& c, std::shared_ptr<tenant_graph> graph);
 
   reply<graph_version_ptr> load(writer_lock::permit loading, const graph_size& size);
-  result<prepared_write> run_edit(const editor& edit, const write_turn& turn, bool keeps_lock) const;
+  result<void> run_edit(const editor& edit, const write_turn& turn, bool keeps_lock,
+                        std::optional<prepared_write>& out) const;
   reply<std::string> write_once(const editor& edit, bool settled, bool keeps_lock);
   /// False if no step was due, or it failed.
   boost::asio::awaitable<bool> rewrite_step(bool (*is_due)(const graph_version&));
@@ -120,6 +121,8 @@ class graph_session {
   context* call_;
   std::shared_ptr<tenant_graph> graph_;
   std::shared_ptr<work_watch> watch_ = std::make_shared<work_watch>();
+  /// The last write found lists to convert.
+  bool met_lists_ = false;
 };
 
 /// The work's changes on top of `newest`; TRANSACTION_CONFLICT if something that it has read differs there. As a job.

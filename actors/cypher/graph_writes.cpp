@@ -49,9 +49,10 @@ result<graph_commit> rebased_commit(const graph_session& session, const uncommit
   return make_commit(newest, std::move(merged), work.changes, session.commit_settings());
 }
 
-auto graph_session::run_edit(const editor& edit, const write_turn& turn, bool keeps_lock) const
-    -> result<prepared_write> {
-  prepared_write done{std::nullopt, {turn.base.version}, {}};
+result<void> graph_session::run_edit(const editor& edit, const write_turn& turn, bool keeps_lock,
+                                     std::optional<prepared_write>& out) const {
+  auto& done = out.emplace();
+  done.work.base = turn.base.version;
   auto& work = done.work;
   std::shared_ptr after = graph_query::memory_graph::fork(work.base->data);
   const growth_limit growth(*this, *after);
@@ -63,6 +64,8 @@ auto graph_session::run_edit(const editor& edit, const write_turn& turn, bool ke
   work.data = std::move(after);
   work.changes = std::move(edited->changes);
   done.response = std::move(edited->response);
+  // Under the lock, nobody will ask for them. Freeing them is cheaper now than after the commit.
+  if (!turn.lock->is_released()) work.reads = {};
   try {
     growth.check();
     if (!work.changes.empty() && !turn.lock->is_released())
@@ -71,18 +74,20 @@ auto graph_session::run_edit(const editor& edit, const write_turn& turn, bool ke
     return_new_ids(work);
     throw;
   }
-  return done;
+  return {};
 }
 
 reply<std::string> graph_session::write_once(const editor& edit, bool settled, bool keeps_lock) {
   constexpr std::int64_t exclusive_us = 20'000;
   auto turn = co_await begin_write(settled);
   if (!turn) co_return turn.error();
+  met_lists_ = has_lists_to_convert(*turn->base.version);
   watch_->yields_at_us = system_clock().steady_us() + exclusive_us;
-  const auto job = [&] { return run_edit(edit, *turn, keeps_lock); };
-  auto done = co_await compute({}, query_phase::runtime, job);
+  std::optional<prepared_write> done;
+  const auto job = [&] { return run_edit(edit, *turn, keeps_lock, done); };
+  const auto ran = co_await compute({}, query_phase::runtime, job);
   watch_->yielding_lock = nullptr;
-  if (done && done->commit) {
+  if (ran && done->commit) {
     auto response = co_await commit(std::move(*done->commit), std::move(turn->lock), std::move(done->response));
     if (!response && response.error().code == ec::quota_exceeded) return_new_ids(done->work);
     co_return response;
@@ -90,9 +95,9 @@ reply<std::string> graph_session::write_once(const editor& edit, bool settled, b
 
   // A result or an error may show what is only proposed, or what this request itself has written the first time.
   turn->lock.reset();
-  if (!done && done.error().code == ec::deadline_exceeded) co_return done.error();
+  if (!ran && ran.error().code == ec::deadline_exceeded) co_return ran.error();
   if (const auto durable = co_await wait_until_committed(turn->base); !durable) co_return durable.error();
-  if (!done) co_return done.error();
+  if (!ran) co_return ran.error();
   if (!done->work.changes.empty()) {
     const committer make = [&](const graph_version_ptr& newest) { return rebased_commit(*this, done->work, newest); };
     co_return co_await commit_on_newest(make, std::move(done->response));
@@ -108,12 +113,11 @@ reply<std::string> graph_session::write(const editor& edit) {
     // A statement that keeps losing to shorter ones makes them wait.
     const bool keeps_lock = attempt > 2 || (attempt == 2 && 3 * call_->scope.deadline_ms() < 2 * allowed_ms);
     auto response = co_await write_once(edit, attempt > 1, keeps_lock);
-    if (response) co_await convert_embeddings(1);
+    if (response && met_lists_) co_await convert_embeddings(1);
     if (response || info(response.error().code).http_status >= 500) co_return response;
     if (response.error().code == ec::transaction_conflict && attempt < write_attempts_max) continue;
     // An entity of format 1 is written with its lists of floats, which may be what made the transaction too large.
-    if (const auto now = graph_->committed();
-        attempt == 1 && response.error().code == ec::query_limit_exceeded && now && has_lists_to_convert(*now)) {
+    if (attempt == 1 && met_lists_ && response.error().code == ec::query_limit_exceeded) {
       co_await convert_embeddings(SIZE_MAX);
       continue;
     }

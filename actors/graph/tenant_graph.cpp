@@ -138,6 +138,11 @@ void tenant_graph::expire(bool pressure) {
   if (current && idle_ms_max > 0 && memory().idle_ms > idle_ms_max && transactions.empty()) unload();
 }
 
+void tenant_graph::interrupt() {
+  ++interruptions_;
+  transactions.expire([](const open_transaction&) { return true; });
+}
+
 bool tenant_graph::unload() {
   version_chain::garbage garbage;
   {

@@ -55,6 +55,9 @@ class tenant_graph {
   memory_state memory();
   /// Ends expired transactions, and frees an idle graph. Under `pressure`, transactions cannot keep old versions.
   void expire(bool pressure);
+  /// For a move of the tenant: rolls back its open transactions, and ends its statements after their present batch.
+  void interrupt();
+  std::uint64_t interruptions() const { return interruptions_; }
   /// Does nothing while somebody writes. False if nothing was freed.
   bool unload();
   std::uint64_t node_memory_bytes() const { return budget_.limit(); }
@@ -88,6 +91,7 @@ class tenant_graph {
   memory_charge charge_{budget_, memory_use::indexes};
   std::int64_t loaded_us_ = 0;
   std::atomic<std::int64_t> used_us_ = 0;
+  std::atomic<std::uint64_t> interruptions_ = 0;
 };
 
 }  // namespace waggle

@@ -72,6 +72,15 @@ credentials read_credentials(std::string_view fields) {
   return found;
 }
 
+bool is_from_go_driver(std::string_view fields) {
+  bool found = false;
+  for_each_entry(fields, [&](std::string_view key, wire_reader& value) {
+    if (key == "user_agent") found = found || value.next().text.starts_with("Go Driver/");
+    if (key == "bolt_agent") found = found || value.skip().find("neo4j-go/") != std::string_view::npos;
+  });
+  return found;
+}
+
 transaction_options read_transaction_options(std::string_view fields) {
   // A longer timeout is as good as none, and a sum with it could overflow.
   constexpr std::int64_t timeout_ms_max = INT32_MAX;

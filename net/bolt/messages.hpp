@@ -61,6 +61,8 @@ struct credentials {
   std::string_view secret;
 };
 credentials read_credentials(std::string_view fields);
+/// Of HELLO.
+bool is_from_go_driver(std::string_view fields);
 
 struct transaction_options {
   std::string_view database;

@@ -168,6 +168,9 @@ void session::dispatch(bool is_whole) {
 // ---- authentication and routing
 
 void session::hello(std::string_view fields) {
+  // With a timeout, that driver starts a goroutine for each read, and loses up to 60 % of its rate. Its TCP keepalive
+  // finds a dead path.
+  hints_timeout_ = !is_from_go_driver(fields);
   if (minor_version_ == 0) return logon(fields);
   read_credentials(fields);  // only to check the form
   state_ = state::logon;
@@ -175,15 +178,10 @@ void session::hello(std::string_view fields) {
 }
 
 void session::greet() {
-  success(3)
-      .string("server")
-      .string(options_.agent)
-      .string("connection_id")
-      .string(options_.connection_id)
-      .string("hints")
-      .map(1)
-      .string("connection.recv_timeout_seconds")
-      .integer(receive_timeout_seconds);
+  auto w = success(3);
+  w.string("server").string(options_.agent).string("connection_id").string(options_.connection_id);
+  w.string("hints").map(hints_timeout_ ? 1 : 0);
+  if (hints_timeout_) w.string("connection.recv_timeout_seconds").integer(receive_timeout_seconds);
   send_reply();
 }
 

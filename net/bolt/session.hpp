@@ -144,7 +144,7 @@ class session {
   const session_options options_;
   state state_ = state::handshake;
   int minor_version_ = 0;
-  bool authenticated_ = false;
+  bool authenticated_ = false, hints_timeout_ = true;
   std::string authorization_;
   std::int64_t now_ms_ = 0;
 

@@ -115,6 +115,11 @@ std::function<void()> deadline_renewal(http_request& http, const decoded_stateme
   };
 }
 
+boost::asio::awaitable<bool> is_revoked(graph_context& c) {
+  const auto check = c.routes.revocation_check(c);
+  co_return co_await check();
+}
+
 enum class statement_in : std::uint8_t { own_transaction, new_transaction, open_transaction };
 
 answer run_request(graph_context& c, statement_in where) {
@@ -141,6 +146,7 @@ answer run_request(graph_context& c, statement_in where) {
   auto& request = decoded->request;
   if (where == statement_in::own_transaction) {
     request.renew_deadline = deadline_renewal(http, *decoded);
+    request.is_revoked = [&c] { return is_revoked(c); };
   } else {
     request.is_revoked = c.routes.revocation_check(c);
   }

@@ -5,7 +5,7 @@ import time
 import pytest
 
 from bolt_nodes import bolt_driver, bolt_listener, neo4j
-from bolt_wire import IGNORED, RECORD, RESET, SUCCESS, Wire, message, statement
+from bolt_wire import HELLO, IGNORED, RECORD, RESET, SUCCESS, Wire, message, statement
 from cluster_nodes import Cluster
 from cypher_client import Cypher
 
@@ -26,6 +26,20 @@ def check_reset(node):
 
 def test_reset_stops_a_statement(open_node):
     check_reset(open_node)
+
+
+@pytest.mark.parametrize(
+    ("hello", "hints"),
+    [
+        ({"user_agent": "neo4j-python/6"}, {"connection.recv_timeout_seconds": 120}),
+        ({"user_agent": "Go Driver/5"}, {}),
+        ({"user_agent": "own", "bolt_agent": {"product": "neo4j-go/5"}}, {}),
+    ],
+)
+def test_drivers_are_told_a_receive_timeout(open_node, hello, hints):
+    with Wire(open_node).handshake() as wire:
+        wire.send(message(HELLO, hello))
+        assert wire.reply()[1]["hints"] == hints
 
 
 def test_reset_finds_the_leader(make_node):

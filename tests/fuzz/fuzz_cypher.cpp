@@ -27,11 +27,12 @@ bool run_text(std::string_view text, graph& g) {
   try {
     const statement compiled(text, g, built_in(), limits);
     const auto result =
-        compiled.run(g, parameters, {limits, 1, 2, [](const graph_changes&) {}}, [&](std::span<const value> row) {
-          require(row.size() == compiled.columns().size(), "a row has one value per column");
-          for (const auto& cell : row) require(!literal_text(g, cell).empty(), "a value can be printed");
-          return true;
-        });
+        compiled.run(g, parameters, {limits, 1, 2, {nullptr, [](const graph_changes&) { return true; }}},
+                     [&](std::span<const value> row) {
+                       require(row.size() == compiled.columns().size(), "a row has one value per column");
+                       for (const auto& cell : row) require(!literal_text(g, cell).empty(), "a value can be printed");
+                       return true;
+                     });
     require(result.changes.empty() || compiled.access().writes || compiled.access().deletes, "a read changes nothing");
     require(compiled.access().deletes || result.counters.nodes_deleted + result.counters.relationships_deleted == 0,
             "deleting needs the permission");

@@ -256,13 +256,15 @@ def test_a_tenant_moves_with_its_graph(start_cluster):
 
 
 @pytest.mark.full
-def test_a_move_rolls_back_a_transaction_that_a_writer_waits_for(start_cluster):
+def test_a_move_ends_open_transactions_and_statements_in_batches(start_cluster):
     world, cluster = start_balanced(start_cluster)
-    graph = world.graph("acme")
+    graph, count = world.graph("acme"), "MATCH (n) RETURN count(n)"
     transaction = graph.begin("CREATE (:Uncommitted)")
+    endless = "UNWIND range(1, 1000000) AS n CALL (n) { CREATE () } IN TRANSACTIONS OF 1 ROW"
     with ThreadPoolExecutor(1) as pool:
-        waiting = pool.submit(world.graph("acme").run, "CREATE (:Waited)")
+        long = pool.submit(world.graph("acme").send, endless)
+        eventually(lambda: graph.value(count))
         move(world, cluster, "acme")
-        waiting.result()
+        assert long.result().code == "CONFLICT"
     assert transaction.commit().code == "TRANSACTION_NOT_FOUND"
-    assert graph.rows("MATCH (n) RETURN labels(n)") == [[["Waited"]]]
+    assert graph.value(count) == long.result().json()["details"]["batches_committed"]

@@ -143,6 +143,17 @@ def test_each_batch_has_a_deadline_through_any_node(start_cluster):
     )
 
 
+ENDLESS_BATCHES = "UNWIND range(1, 1000000) AS n CALL (n) { CREATE () } IN TRANSACTIONS OF 1 ROW"
+
+
+def test_a_suspension_ends_a_statement_in_batches(world, graph):
+    with ThreadPoolExecutor(1) as pool:
+        long = pool.submit(world.graph("acme").send, ENDLESS_BATCHES)
+        eventually(lambda: graph.value(COUNT))
+        world.service().ok("POST", f"/hub/tenant/{world.users['acme']}/suspend")
+        assert long.result().status == 403 and long.result().json()["details"]["batches_committed"] > 0
+
+
 @pytest.mark.full
 def test_a_node_of_any_degree_and_a_whole_graph_can_be_deleted(start_world):
     world = start_world()

@@ -375,7 +375,8 @@ def compare_graphrag(report: MarkdownReport, _: SocialGraph, root: Path) -> int:
             "set one property": work.set_one_property(),
         }
         report.table("GraphRAG", [rates(name, costs[ours], costs[neo4j]) for name, costs in measured.items()])
-        graphrag.wait_until_idle(ours)
+        fresh_mib = graphrag.disk_mib(root / "waggle")
+        time.sleep(12 * harness.SECONDS)  # An idle node drops the store's copy of sealed vectors.
         sizes = [
             {
                 "engine": engine.name,
@@ -387,6 +388,7 @@ def compare_graphrag(report: MarkdownReport, _: SocialGraph, root: Path) -> int:
             for engine, folder in ((ours, root / "waggle"), (neo4j, root / "neo4j/data"))
         ]
         report.table(f"{len(corpus.names):,} chunks with {raw_mib:.0f} MiB of vectors", sizes)
+        report.note(f"Right after the last write, Waggle had {fresh_mib:.0f} MiB on disk.")
         look_up, search = seconds_to_first_answers(node, corpus)
         report.note(
             f"After a restart, Waggle answers a look-up in {look_up:.2f} s, and a search in {search:.2f} s (target 2)."

@@ -182,7 +182,7 @@ result<void> node::hear_peers() {
   };
   auto end_transactions = [graphs = services_->graphs](const tenant_id& tenant) {
     for (const auto& graph : graphs->list())
-      if (graph->owner() == tenant) graph->transactions.expire([](const open_transaction&) { return true; });
+      if (graph->owner() == tenant) graph->interrupt();
   };
   const move_witness::parts in_moves{*runtime_, *kv_, *groups_, *known_.moves, *cluster_->snapshots, directory_, card_->member, has_requests, *cluster_->warm,
                                      end_transactions, *handovers};

@@ -37,6 +37,8 @@ SETTINGS = {
     "dbms.usage_report.enabled": "false",
     "server.bolt.telemetry.enabled": "false",
     "client.allow_telemetry": "false",
+    # Otherwise it asks for a timeout on reads, for which the Go driver starts a goroutine each time.
+    "server.bolt.connection_keep_alive_for_requests": "OFF",
 }
 COMPILER_THREADS, COLLECTOR_THREADS = ("C1 Compiler", "C2 Compiler"), ("GC Thread", "G1 ", "VM Thread")
 

@@ -23,7 +23,8 @@ failure interrupted_before() { return failure(ec::conflict, "A request with this
 failure after_batches(failure why, std::size_t committed) {
   if (committed == 0) return why;
   if (why.code == ec::transaction_conflict) why = failure(ec::conflict, "The graph was changed from outside");
-  why.message += ". The first " + std::to_string(committed) + " batches were committed";
+  why.message += committed == 1 ? ". The first batch was committed"
+                                : ". The first " + std::to_string(committed) + " batches were committed";
   const auto member = "\"batches_committed\":" + std::to_string(committed);
   why.details = "{" + member + (why.details.size() > 2 ? "," + why.details.substr(1) : "}");
   return why;

@@ -30,6 +30,54 @@ void split_at_whitespace(std::string_view text, graph_query::function_ref<void(s
   }
 }
 
+using term_visitor = graph_query::function_ref<void(std::string_view term)>;
+
+/// Removes the first code point, or the first byte if that is malformed.
+graph_query::cjk_script take_script(std::string_view& text) {
+  auto rest = text;
+  const auto c = graph_query::take_code_point(rest);
+  text = c ? rest : text.substr(1);
+  return c ? graph_query::cjk_script_of(*c) : graph_query::cjk_script::none;
+}
+
+/// A single character is a term by itself.
+void visit_bigrams(std::string_view run, term_visitor visit) {
+  auto second = run;
+  take_script(second);
+  if (second.empty()) return visit(run);
+  while (!second.empty()) {
+    take_script(second);
+    visit(run.substr(0, run.size() - second.size()));
+    take_script(run);
+  }
+}
+
+/// Lucene has no dictionary for Chinese and Japanese. Its terms are bigrams, or else single characters and runs of
+/// Katakana.
+void split_cjk(std::string_view text, bool bigrams, term_visitor visit, term_visitor analyze_other) {
+  using script = graph_query::cjk_script;
+  const auto take_class = [bigrams](std::string_view& from) {
+    const auto found = take_script(from);
+    if (bigrams) return found == script::none ? found : script::han_or_hiragana;
+    return found == script::hangul ? script::none : found;
+  };
+  while (!text.empty()) {
+    auto rest = text;
+    const auto kind = take_class(rest);
+    if (bigrams || kind != script::han_or_hiragana)
+      for (auto after = rest; !after.empty() && take_class(after) == kind;) rest = after;
+    const auto run = text.substr(0, text.size() - rest.size());
+    text = rest;
+    if (kind == script::none) {
+      analyze_other(run);
+    } else if (bigrams) {
+      visit_bigrams(run, visit);
+    } else {
+      visit(run);
+    }
+  }
+}
+
 class language_analyzers final : public graph_query::text_analyzers {
  public:
   language_analyzers() {
@@ -53,7 +101,6 @@ class language_analyzers final : public graph_query::text_analyzers {
              graph_query::function_ref<void(std::string_view term)> visit) const override {
     if (analyzer.name == "keyword") return visit(text);
     if (analyzer.name == "whitespace") return split_at_whitespace(text, visit);
-    // All analyzers of languages split Chinese, Japanese and Korean.
     const auto found = by_name_.find(analyzer.name == "cjk" ? plain_name : analyzer.name);
     if (found == by_name_.end())
       graph_query::fail(graph_query::errors::invalid_argument, "There is no analyzer `{}`", analyzer.name);
@@ -63,7 +110,11 @@ class language_analyzers final : public graph_query::text_analyzers {
           !(drops_stop_words && std::ranges::binary_search(english_stop_words, word)))
         visit(stem);
     };
-    scan_tokens(text, found->second, use == role::document ? text_role::document : text_role::phrase, take);
+    const auto analyze = [&](std::string_view part) {
+      scan_tokens(part, found->second, use == role::document ? text_role::document : text_role::phrase, take);
+    };
+    if (!drops_stop_words && !(analyzer.like_lucene && analyzer.name == plain_name)) return analyze(text);
+    split_cjk(text, analyzer.name == "cjk", visit, analyze);
   }
 
  private:

@@ -274,7 +274,8 @@ class commit_builder {
     constexpr std::size_t held_bytes_max = std::size_t{32} << 20;
     count(erased_.ids.emplace_back(embedding_point_id(key, embedding.shape.stamp)).size());
     --embeddings_;
-    if ((held_bytes_ += embedding.shape.bytes()) > held_bytes_max) return;
+    held_bytes_ += embedding.shape.bytes();
+    if (held_bytes_ > held_bytes_max) return;
     try {
       embedding.hold();
     } catch (const gq::query_error& error) {

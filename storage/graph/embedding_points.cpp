@@ -17,11 +17,8 @@ namespace {
 
 class store_reader {
  public:
-  store_reader(const kv_store& kv, tenant_context who, std::optional<collection_id> staged)
-      : kv_(kv),
-        who_(std::move(who)),
-        collection_(staged.value_or(collection_id()).value),
-        is_staged_(staged.has_value()) {}
+  store_reader(const kv_store& kv, const tenant_context& who, std::optional<collection_id> staged)
+      : kv_(kv), who_(who), collection_(staged.value_or(collection_id()).value), is_staged_(staged.has_value()) {}
 
   result<std::optional<std::string>> read(const std::string& id) {
     work_limit::before_waiting();

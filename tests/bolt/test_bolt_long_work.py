@@ -106,12 +106,15 @@ def test_profiles_points_bytes_and_schema_errors(driver):
     driver.execute_query("UNWIND range(1, 9) AS n CREATE (b:Bee {n: n}) SET b += $values", values=values)
     records, summary, _ = driver.execute_query("PROFILE MATCH (b:Bee {n: 3}) RETURN b")
     assert dict(records[0]["b"]) == values | {"n": 3}
+    as_list = "UNWIND $b AS x RETURN collect(x), $b[1], $b[..1], [y IN $b | y], -1 IN $b"
+    assert list(driver.execute_query(as_list, b=b"\0\xff").records[0]) == [[0, -1], -1, [0], [0, -1], True]
     step = summary.profile
     while step["children"]:
         (step,) = step["children"]
     assert (step["operatorType"], step["rows"]) == ("NodeIndexSeek", 1) and 0 < step["dbHits"] < 9
     for again, code in (
         ("INDEX one FOR (b:Bee) ON b.n", "EquivalentSchemaRuleAlreadyExists"),
+        ("INDEX FOR (b:Bee) ON b.n", "EquivalentSchemaRuleAlreadyExists"),
         ("INDEX two FOR (b:Bee) ON b.n", "IndexAlreadyExists"),
         ("INDEX one FOR (b:Bee) ON b.m", "IndexWithNameAlreadyExists"),
     ):

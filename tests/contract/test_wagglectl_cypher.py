@@ -51,6 +51,12 @@ def test_entities_are_shown_as_patterns(graph):
     assert graph.run("cypher", "MERGE (:Bee)").stderr.startswith("no changes, ")
 
 
+def test_a_profile_follows_the_rows(graph):
+    lines = graph.run("cypher", "PROFILE UNWIND [1, 2, 3] AS n RETURN sum(n) AS total").stdout.splitlines()
+    assert [line.split() for line in lines[:4]] == [["total"], ["6"], [], ["operator", "details", "rows", "accesses"]]
+    assert (lines[4].split()[0], lines[4].split()[-2:]) == ("Unwind", ["3", "0"])
+
+
 def test_columns_align_whatever_the_characters(graph):
     words = json.dumps(["蜜蜂", "be\u0301e", "🐝", "plain text"])
     lines = graph.run("cypher", "UNWIND $w AS 名 RETURN 名, 1 AS n", "--param", f"w={words}").stdout.splitlines()

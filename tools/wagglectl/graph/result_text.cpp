@@ -96,6 +96,14 @@ std::string csv_cell(json_value value, bool to_terminal) {
   for (const char c : text) quoted.append(c == '"' ? 2 : 1, c);
   return quoted + '"';
 }
+
+/// In the order in which rows pass.
+void add_operators(std::vector<std::vector<std::string>>& rows, json_value step, std::size_t indent) {
+  const auto children = items_of(step["children"]);
+  for (std::size_t i = 0; i < children.size(); ++i) add_operators(rows, children[i], i == 0 ? indent : indent + 2);
+  rows.push_back({std::string(indent, ' ') + escape_controls(text_of(step["operator"])),
+                  escape_controls(text_of(step["details"])), step["rows"].to_text(), step["accesses"].to_text()});
+}
 }  // namespace
 
 std::string escape_controls(std::string_view text) {
@@ -124,14 +132,18 @@ std::string cypher_text(json_value value) { return escape_controls(notation_of(v
 void print_result_table(std::ostream& out, json_value response) {
   std::vector<std::string> header;
   for (const auto name : items_of(response["columns"])) header.push_back(escape_controls(text_of(name)));
-  if (header.empty()) return;
   std::vector<std::vector<std::string>> rows;
   for (const auto row : items_of(response["rows"])) {
     auto& cells = rows.emplace_back();
     for (const auto value : items_of(row)) cells.push_back(cypher_text(value));
     cells.resize(header.size());
   }
-  print_table(out, header, rows);
+  if (!header.empty()) print_table(out, header, rows);
+  if (!response["profile"].is_object()) return;
+  rows.clear();
+  add_operators(rows, response["profile"], 0);
+  if (!header.empty()) out << '\n';
+  print_table(out, {"operator", "details", "rows", "accesses"}, rows);
 }
 
 void print_result_csv(std::ostream& out, json_value response, bool to_terminal) {

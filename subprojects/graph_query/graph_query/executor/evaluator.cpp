@@ -67,6 +67,7 @@ bool is_absent(const expression& e, context& c) {
 
 value element_at(const value& subject, const value& index, context& c) {
   if (subject.is_null() || index.is_null()) return {};
+  if (subject.is(value_type::bytes)) return element_at(bytes_as_list(subject), index, c);
   if (subject.is_in(types::map | types::entity)) {
     if (!index.is(value_type::string))
       fail(errors::key_not_string, "A key must be a STRING, but is {}", name_of(index.type()));
@@ -81,7 +82,7 @@ value element_at(const value& subject, const value& index, context& c) {
 }
 
 value slice_of(const expression& e, context& c) {
-  const auto list = evaluate_as(types::list, "A slice", e.operand(0), c);
+  const auto list = bytes_as_list(evaluate_as(types::list | types::bytes, "A slice", e.operand(0), c));
   if (list.is_null()) return {};
   const auto size = std::ssize(list.as_list());
   std::array<std::int64_t, 2> bounds = {0, size};
@@ -165,7 +166,7 @@ truth comparison_chain(const expression& e, context& c) {
 truth is_among(const expression& e, context& c) {
   const auto item = evaluate(e.operand(0), c);
   const auto list = evaluate(e.operand(1), c);
-  return list.is_null() ? truth() : c.lists.contains(list, item);
+  return list.is_null() ? truth() : c.lists.contains(list.is(value_type::bytes) ? bytes_as_list(list) : list, item);
 }
 
 truth odd_number_true(const expression& e, context& c) {
@@ -246,7 +247,7 @@ truth quantified(const expression& e, std::span<const value> items, context& c) 
 }
 
 value iterate(const expression& e, context& c) {
-  const auto list = evaluate(e.operand(0), c);
+  const auto list = bytes_as_list(evaluate(e.operand(0), c));
   if (list.is_null()) return {};
   if (e.kind == expression_kind::reduce) {
     c.row[e.accumulator] = evaluate(e.operand(1), c);

@@ -7,6 +7,7 @@
 #include "graph_query/executor/hash_tables.hpp"
 #include "graph_query/functions/list_functions.hpp"
 #include "graph_query/procedures/catalog.hpp"
+#include "graph_query/values/arithmetic.hpp"
 #include "graph_query/values/comparison.hpp"
 
 namespace waggle::graph_query {
@@ -73,7 +74,7 @@ row_step unwind(const unwind_clause& clause) {
   if (clause.list->callee == find_function("range"))
     return [&clause](context& c, consumer emit) { return unwind_range(clause, c, emit); };
   return [&clause](context& c, consumer emit) {
-    const auto list = evaluate(*clause.list, c);
+    const auto list = bytes_as_list(evaluate(*clause.list, c));
     if (list.is_null()) return true;
     for (const auto& item : list.is(value_type::list) ? std::span(list.as_list()) : std::span(&list, 1)) {
       budget::spend();

@@ -71,8 +71,10 @@ bool emit_sought(const index_seek& seek, value_list& known, context& c, consumer
     // No UTF-8 text has the byte 0xff.
     range.high = value::string(range.low.as_string() + '\xff');
   }
-  if (seek.low && (range.low = evaluate(*seek.low, c)).is_null()) return true;
-  if (seek.high && (range.high = evaluate(*seek.high, c)).is_null()) return true;
+  if (seek.low) range.low = evaluate(*seek.low, c);
+  if (seek.low && range.low.is_null()) return true;
+  if (seek.high) range.high = evaluate(*seek.high, c);
+  if (seek.high && range.high.is_null()) return true;
   return emit_range(seek, range, c, emit);
 }
 

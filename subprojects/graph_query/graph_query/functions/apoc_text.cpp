@@ -55,8 +55,10 @@ value replace_matches(const invocation& in) {
         continue;
       }
       auto group = groups.size();
-      for (std::size_t number = 0; i + 1 < wanted.size() && is_digit(wanted[i + 1]); ++i, group = number)
-        if ((number = 10 * number + static_cast<std::size_t>(wanted[i + 1] - '0')) >= groups.size()) break;
+      for (std::size_t number = 0; i + 1 < wanted.size() && is_digit(wanted[i + 1]); ++i, group = number) {
+        number = 10 * number + static_cast<std::size_t>(wanted[i + 1] - '0');
+        if (number >= groups.size()) break;
+      }
       if (group == groups.size())
         fail(errors::invalid_argument, "A $ in the replacement must be followed by the number of a group");
       append_checked(out, groups[group]);

@@ -99,8 +99,8 @@ value to_bytes(const invocation& in) {
   std::string bytes;
   budget::spend(in[0].as_list().size());
   for (const auto& item : in[0].as_list()) {
-    if (!item.is(value_type::integer) || item.as_integer() < 0 || item.as_integer() > UINT8_MAX)
-      fail(errors::invalid_argument, "A byte is an integer from 0 to 255");
+    if (!item.is(value_type::integer) || item.as_integer() < INT8_MIN || item.as_integer() > UINT8_MAX)
+      fail(errors::invalid_argument, "A byte is an integer from -128 to 255");
     bytes.push_back(static_cast<char>(item.as_integer()));
   }
   return value::bytes(std::move(bytes));

@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "graph_query/error.hpp"
 #include "graph_query/functions/functions.hpp"
 #include "graph_query/store/embedding.hpp"
 #include "graph_query/store/entities.hpp"

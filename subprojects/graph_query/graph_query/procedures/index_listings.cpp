@@ -1,4 +1,6 @@
 // SHOW INDEXES and SHOW CONSTRAINTS.
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <array>
 #include <utility>

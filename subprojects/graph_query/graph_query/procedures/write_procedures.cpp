@@ -118,7 +118,7 @@ bool set_vector_property(const procedure_call& in) {
   floats.reserve(given.size());
   for (const auto& component : given) {
     if (!component.is_in(types::number) || !std::isfinite(component.as_number()))
-      fail(errors::invalid_argument, "A vector holds finite numbers, but its element {} is none", floats.size());
+      fail(errors::invalid_argument, "A vector holds finite numbers, but its element {} is not one", floats.size());
     // As in Neo4j, an embedding keeps 32 bits of each number.
     const auto number = component.as_number();
     const bool is_rounded =

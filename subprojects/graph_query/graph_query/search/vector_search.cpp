@@ -27,7 +27,7 @@ class neighbour_heap {
     budget::spend_on_bytes(query.size() * sizeof(value));
     for (const auto& item : query) {
       if (!item.is_in(types::number) || !(std::abs(item.as_number()) <= std::numeric_limits<float>::max()))
-        fail(errors::invalid_argument, "A vector holds finite numbers, but its element {} is none", query_.size());
+        fail(errors::invalid_argument, "A vector holds finite numbers, but its element {} is not one", query_.size());
       query_.push_back(item.as_number());
       rounded_query_.push_back(static_cast<float>(item.as_number()));
       query_squares_ += item.as_number() * item.as_number();

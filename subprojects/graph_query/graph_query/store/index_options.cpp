@@ -48,8 +48,9 @@ void apply_setting(index_definition& index, const std::string& name, const value
     index.hnsw_m = count_in(name, given, limits::hnsw_m);
   } else if (is_vector && name == "vector.hnsw.ef_construction") {
     index.hnsw_ef_construction = count_in(name, given, limits::hnsw_ef_construction);
-  } else if (is_vector && name == "vector.quantization.enabled") {
-    // It allows scores to be approximate, and exact ones serve both values.
+  } else if ((is_vector && name == "vector.quantization.enabled") ||
+             (is_fulltext && name == "fulltext.eventually_consistent")) {
+    // They allow approximate scores and an index that lags. An exact, current index serves both values.
     require_type(value_type::boolean, name, given);
   } else if (index.kind == index_kind::point && is_spatial_bound(name)) {
     // The bounds say where points are expected. The index holds those elsewhere as well.
@@ -65,9 +66,6 @@ void apply_setting(index_definition& index, const std::string& name, const value
     require_type(value_type::string, name, given);
     index.analyzer = given.as_string();
     if (index.analyzer.empty()) fail(errors::invalid_argument, "Option `{}` cannot be empty", name);
-  } else if (is_fulltext && name == "fulltext.eventually_consistent") {
-    // It allows an index to lag, and one that never does serves both values.
-    require_type(value_type::boolean, name, given);
   } else {
     fail(errors::invalid_argument, "A {} index has no option `{}` here", name_of(index.kind), name);
   }

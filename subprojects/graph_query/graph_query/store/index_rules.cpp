@@ -54,7 +54,8 @@ bool have_same_schema(const index_definition& a, const index_definition& b) {
 }
 
 std::string_view conflict_reason(const index_definition& index, const index_definition& other) {
-  if (index.name == other.name && index.unique == other.unique && have_same_schema(index, other))
+  if ((index.name.empty() || index.name == other.name) && index.unique == other.unique &&
+      have_same_schema(index, other))
     return "EquivalentSchemaRuleAlreadyExists";
   if (index.name == other.name) return other.unique ? "ConstraintWithNameAlreadyExists" : "IndexWithNameAlreadyExists";
   return other.unique ? "ConstraintAlreadyExists" : "IndexAlreadyExists";

@@ -99,7 +99,7 @@ schema_clause parse_schema_command(cursor& in) {
   if (command.constraint) {
     in.expect("IS");
     if (!in.accept(command.entities == entity_kind::node ? "NODE" : "RELATIONSHIP")) in.accept("REL");
-    in.expect("UNIQUE");
+    if (!in.accept("UNIQUE")) in.unexpected("UNIQUE, the only kind of constraint that is supported");
   }
   if (in.accept("OPTIONS")) command.options = parse_expression(in);
   return command;

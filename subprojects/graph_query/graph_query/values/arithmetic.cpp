@@ -115,4 +115,14 @@ value negate(const value& a) {
   }
 }
 
+value bytes_as_list(value v) {
+  if (!v.is(value_type::bytes)) return v;
+  budget::require(v.as_string().size() * sizeof(value));
+  budget::spend(v.as_string().size());
+  value_list items;
+  items.reserve(v.as_string().size());
+  for (const auto byte : v.as_string()) items.push_back(value::integer(static_cast<std::int8_t>(byte)));
+  return value::list(std::move(items));
+}
+
 }  // namespace waggle::graph_query

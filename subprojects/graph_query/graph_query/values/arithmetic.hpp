@@ -15,4 +15,7 @@ value modulo(const value& a, const value& b);
 value power(const value& a, const value& b);
 value negate(const value& a);
 
+/// A byte array becomes the list of its signed bytes, as in Neo4j. Any other value stays.
+value bytes_as_list(value v);
+
 }  // namespace waggle::graph_query

@@ -4,6 +4,7 @@
 #include <unicode/normalizer2.h>
 #include <unicode/uchar.h>
 #include <unicode/unistr.h>
+#include <unicode/uscript.h>
 #include <unicode/utf8.h>
 
 #include <algorithm>
@@ -66,6 +67,16 @@ bool is_identifier_start(char32_t c) {
 bool is_identifier_part(char32_t c) { return u_hasBinaryProperty(static_cast<UChar32>(c), UCHAR_ID_CONTINUE) != 0; }
 
 bool is_whitespace(char32_t c) { return u_isUWhiteSpace(static_cast<UChar32>(c)) != 0; }
+
+cjk_script cjk_script_of(char32_t c) {
+  constexpr char32_t first = 0x1100;
+  if (c < first) return cjk_script::none;
+  const auto code = static_cast<UChar32>(c);
+  if (u_getIntPropertyValue(code, UCHAR_WORD_BREAK) == U_WB_KATAKANA) return cjk_script::katakana;
+  const auto script = u_getIntPropertyValue(code, UCHAR_SCRIPT);
+  if (script == USCRIPT_HAN || script == USCRIPT_HIRAGANA) return cjk_script::han_or_hiragana;
+  return script == USCRIPT_HANGUL ? cjk_script::hangul : cjk_script::none;
+}
 
 std::string ascii_lower(std::string_view text) {
   std::string lower(text);

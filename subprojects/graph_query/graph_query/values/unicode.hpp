@@ -2,6 +2,7 @@
 // Operations on UTF-8 text, by ICU where they need Unicode's tables. Lengths and positions count code points.
 // Any thread.
 #include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -21,6 +22,9 @@ void append_code_point(std::string& text, char32_t c);
 bool is_identifier_start(char32_t c);
 bool is_identifier_part(char32_t c);
 bool is_whitespace(char32_t c);
+
+enum class cjk_script : std::uint8_t { none, han_or_hiragana, katakana, hangul };
+cjk_script cjk_script_of(char32_t c);
 
 /// For keywords and the names of functions.
 std::string ascii_lower(std::string_view text);

@@ -73,8 +73,9 @@ std::size_t candidate_pool::rescore() {
       offer_batch(batch.subspan(first, std::min(requested_max, batch.size() - first)));
     read += batch.size();
     left = left.subspan(batch.size());
-    const auto beyond = std::ranges::remove_if(left, [this](const candidate& one) { return !best_.wants(one.least); });
-    left = left.first(left.size() - beyond.size());
+    const auto is_beyond = [this](const candidate& one) { return !best_.wants(one.least); };
+    // NOLINTNEXTLINE(modernize-use-ranges): the fuzzers' Clang 14 cannot compile a subrange.
+    left = {left.begin(), std::remove_if(left.begin(), left.end(), is_beyond)};
   }
   candidates_.clear();
   return read;

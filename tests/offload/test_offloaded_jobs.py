@@ -164,7 +164,12 @@ def test_one_that_is_due_for_distribution_waits_until_it_has_returned(start_worl
     Cluster.wait_until(lambda: groups_of(active.client(), "docs"))
     time.sleep(3)  # A node looks for such collections every second.
     assert idle.tier() == "bucket" and not groups_of(idle.client(), "docs")
-    assert idle.hits(vectors[4])[0][0] == "4"
-    Cluster.wait_until(lambda: groups_of(idle.client(), "docs"))
+
+    def is_distributed():
+        # A node that hands its leadership over right after a search leaves the return to the next search.
+        assert idle.hits(vectors[4])[0][0] == "4"
+        return groups_of(idle.client(), "docs")
+
+    Cluster.wait_until(is_distributed)
     assert contents(idle.points()) == before
     assert not any("was not spread" in node.log_path.read_text() for node in world.nodes)

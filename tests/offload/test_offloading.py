@@ -196,9 +196,14 @@ def test_objects_are_encrypted_and_erased_with_their_tenant(start_world, mock_bu
     assert not any(b"honey" in file.read_bytes() for file in tenant.files() if "fetched" not in file.parts)
     tenant.wait_for_tier("disk")
     tenant.offload()
+    folder = world.node.data_dir / tenant.id
+    key = (folder / "data.key").read_bytes()
     world.operator().ok("POST", "/hub/tenant/cleanup", {"tenant_id": tenant.id, "confirm": True})
     assert [name.split("/")[2] for name in mock_bucket.objects()] == [other.id]
-    assert not (world.node.data_dir / tenant.id).exists() and len(other.points()) == 300
+    assert len(other.points()) == 300 and world.node.stop() == 0
+    # The entry that forgets the object may have made an empty store for the account, with a new key.
+    assert {path.name for path in folder.glob("*")} <= {"kv", "data.key", "data.key.copy"}
+    assert key not in [file.read_bytes() for file in folder.glob("data.key*")]
 
 
 def test_only_operators_move_tenants(world):

@@ -267,6 +267,8 @@ class NoisyTenant(Tenant):
         if request.target.startswith(TRANSACTIONS) and request.body and status == 200:
             begun = "/" + json.loads(body)["transaction_id"] if request.target == TRANSACTIONS else ""
             self.send(Request("DELETE", request.target + begun))
+        if request.target.endswith("/keep-alive"):
+            self.send(Request("DELETE", request.target.removesuffix("/keep-alive")))
         return status, is_served(status, body) or (
             flood.name in graph_floods.RUNAWAYS and graph_floods.is_stopped(body)
         )

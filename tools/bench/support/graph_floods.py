@@ -91,6 +91,7 @@ REQUESTS: dict[str, Callable[[int], Call]] = {
     f"POST {TRANSACTIONS}": lambda size: post(TRANSACTIONS, **statement(size)),
     f"POST {TRANSACTIONS}/{{id}}": lambda size: post(TRANSACTIONS + "/{id}", **statement(size)),
     f"POST {TRANSACTIONS}/{{id}}/commit": lambda _: ("POST", TRANSACTIONS + "/{id}/commit", ""),
+    f"POST {TRANSACTIONS}/{{id}}/keep-alive": lambda _: ("POST", TRANSACTIONS + "/{id}/keep-alive", ""),
     f"DELETE {TRANSACTIONS}/{{id}}": lambda _: ("DELETE", TRANSACTIONS + "/{id}", ""),
     "POST /knn_traverse": lambda size: post("/knn_traverse", **traversal(size)),
     "POST /data/nodes": lambda size: post("/data/nodes", labels=["Note"], properties={"text": "dance " * size}),

@@ -203,7 +203,7 @@ void clients::serve(member& by, const asked& q, std::uint64_t attempt, bool forw
     const auto reply = [this, q, attempt](result<write_outcome> outcome) {
       answer(q, attempt, [this, q, outcome = std::move(outcome)] { return take_outcome(*q, outcome); });
     };
-    if (!q->batch.empty()) return write_in_stages(by.stager(*home, q->who), q->decoded, true, time_.number(), reply);
+    if (!q->batch.empty()) return by.write_staged(*home, q->decoded, time_.number(), reply);
     propose what{q->decoded.owner, std::make_shared<std::string>(encode_entry(q->decoded)), q->value.has_value()};
     return by.part(*home).take(what, reply);
   }

@@ -80,7 +80,8 @@ void truth::acknowledged(const tenant_id& who, std::uint64_t asked_at, std::uint
   if (known == its.changes.end() && !its.changes.empty() && number < its.changes.rbegin()->first)
     its.awaited.emplace(number, change{id, value});
   else if (known == its.changes.end() || !(known->second == change{id, value}))
-    throw violation("an acknowledged write of " + shown(value) + " to '" + id + "' is not in the log");
+    throw violation("an acknowledged write of " + shown(value) + " to '" + id + "' is not in the log: change " + std::to_string(number) +
+                    (known == its.changes.end() ? " is unknown" : " wrote " + shown(known->second.value) + " to '" + known->second.id + "'"));
   if (number <= asked_at) throw violation("a write took its place before what was answered when it was asked for");
   saw(its, number);
 }

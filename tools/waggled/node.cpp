@@ -36,6 +36,7 @@
 #include "storage/apply/state_machine.hpp"
 #include "storage/segment/block_cache.hpp"
 #include "storage/shard/recall_sampler.hpp"
+#include "tools/waggled/private_files.hpp"
 #include "tools/waggled/start_checks.hpp"
 #include "tools/waggled/version.hpp"
 
@@ -117,6 +118,7 @@ result<void> node::start() {
     copy_identity_files(own);
     return result<void>();
   };
+  restore_private_modes(own);
   const auto started = supervisor_.start({
       {"key_material", [this] { return check_key_material(config_); }},  // first: a node that fails after its join costs the cluster a voter
       {"format_version", by(&node::read_format_version)},

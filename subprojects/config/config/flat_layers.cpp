@@ -42,18 +42,21 @@ const std::multimap<std::string, variable_target>& variables() {
   return made;
 }
 
+/// Kubernetes sets NAME_PORT to such a text beside a service called NAME, which may be "vectorizer".
+bool is_service_address(const std::string& name, std::string_view text) {
+  return name.ends_with("_PORT") && (text.starts_with("tcp://") || text.starts_with("udp://") || text.starts_with("sctp://"));
+}
+
 /// Names that begin like ours and are not meant for the node.
-bool is_for_others(const std::string& name, std::string_view text) {
-  // wagglectl's, the shipped standalone.yml's, and those of this repository's scripts and tests.
+bool is_for_others(const std::string& name) {
+  // wagglectl's, the SDK examples', the shipped standalone.yml's, and those of this repository's scripts and tests.
   static const std::set<std::string_view> plain = {"WAGGLE_ENDPOINT", "WAGGLE_TOKEN",     "WAGGLE_DATA",
                                                    "WAGGLE_BUILD",    "WAGGLE_BUILD_DIR", "WAGGLE_SEED",
-                                                   "WAGGLE_KILL_ROUNDS", "WAGGLE_EXTRACT", "WAGGLE_PYTHON"};
+                                                   "WAGGLE_KILL_ROUNDS", "WAGGLE_EXTRACT", "WAGGLE_PYTHON", "WAGGLE_URL"};
   // Kubernetes sets these in every pod for a service called "waggle" or "waggle-…".
   static const std::regex service("WAGGLE(_[A-Z0-9]+)*_(SERVICE_HOST|SERVICE_PORT(_[A-Z0-9_]+)?|"
                                   "PORT_[0-9]+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?)");
-  static const std::regex service_address("(tcp|udp|sctp)://.*");
-  if (plain.contains(name) || std::regex_match(name, service)) return true;
-  return name.ends_with("_PORT") && std::regex_match(text.begin(), text.end(), service_address);
+  return plain.contains(name) || std::regex_match(name, service);
 }
 
 /// "WAGGLE_HUB__RETRYS" → "hub.retrys", to find the nearest key.
@@ -100,13 +103,14 @@ layer_reading read_environment_layer(const config_sources& sources) {
       continue;
     }
     if (name == "AWS_SESSION_TOKEN" && text.empty()) continue;  // Scripts export it empty beside permanent keys.
+    if (is_service_address(name, text)) continue;
     const auto [first, end] = variables().equal_range(name);
     for (auto it = first; it != end; ++it) {
       const auto& target = it->second;
       out.assignments.push_back(
           make_assignment(*target.key, target.path, target.secret_file, text, {config_layer::environment, name, 0}));
     }
-    if (first != end || !name.starts_with("WAGGLE_") || is_for_others(name, text)) continue;
+    if (first != end || !name.starts_with("WAGGLE_") || is_for_others(name)) continue;
     const auto path = path_of_variable(name);
     auto message = unknown_message(path);
     if (const auto near = nearest_config_path(path); !near.empty()) message += " (" + environment_name(near) + ")";

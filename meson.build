@@ -20,6 +20,10 @@ if get_option('optimization') != '0' and get_option('b_sanitize') == 'none'
   add_global_arguments('-D_FORTIFY_SOURCE=2', language: 'cpp')
 endif
 add_project_link_arguments('-Wl,-z,relro', '-Wl,-z,now', language: 'cpp')
+if host_machine.cpu_family() != 'x86_64'
+  # As on x86-64, so that replicas compute and store the same bytes on every architecture.
+  add_global_arguments('-fsigned-char', '-ffp-contract=off', language: 'cpp')
+endif
 if cpp.get_id() == 'gcc'
   # False positives of GCC 12, in std::string (GCC bug 105329) and in Asio's coroutine frames (GCC bug 104475).
   add_global_arguments('-Wno-restrict', '-Wno-mismatched-new-delete', language: 'cpp')
@@ -66,7 +70,6 @@ boost_dep = declare_dependency(
   dependencies: [cpp.find_library('boost_context'), cpp.find_library('boost_json')])
 caf_dep = declare_dependency(dependencies: [cpp.find_library('caf_core'), threads_dep])
 rocksdb_dep = dependency('rocksdb')
-raft_dep = dependency('raft')
 lz4_dep = dependency('liblz4')
 # The node's malloc. A sanitizer brings its own.
 mimalloc_dep = get_option('b_sanitize') == 'none' ? cpp.find_library('mimalloc') : declare_dependency()

@@ -1,11 +1,13 @@
 #pragma once
-// The door to C-raft: raft.h says nothing of C++. Included by raft_driver.hpp and message_codec.hpp only,
-// which are private to this folder.
+// The one place that includes C-raft's header, which is written for C only. Private to this folder.
+#include <cstddef>
+#include <cstdint>
+#include <cstdio>
+
+// Its static assertions define types inside sizeof, which C++ forbids.
+#pragma push_macro("static_assert")
+#define static_assert(...)  // NOLINT(clang-diagnostic-keyword-macro)
 extern "C" {
 #include <raft.h>
 }
-
-// raft.h names functions and structs alike; these are the structs.
-using raft_apply_request = struct raft_apply;
-using raft_barrier_request = struct raft_barrier;
-using raft_transfer_request = struct raft_transfer;
+#pragma pop_macro("static_assert")

@@ -10,7 +10,7 @@ namespace waggle {
 
 class log_window {
  public:
-  /// What an entry costs beside its data: C-raft's slot, its reference count, the allocator.
+  /// What an entry costs beside its data: its record, the allocator.
   static constexpr std::size_t entry_overhead_bytes = 96;
 
   /// Empties the window; the next push is entry `first_index`.

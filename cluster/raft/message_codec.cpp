@@ -1,13 +1,12 @@
 #include "cluster/raft/message_codec.hpp"
 
-#include <cstring>
-
 #include "base/codec.hpp"
 
 namespace waggle {
 namespace {
 
 constexpr std::uint8_t message_version = 1;
+constexpr std::uint8_t vote_of_unknown_kind = 0, pre_vote_result = 1, real_vote_result = 2;
 
 void write(byte_writer& out, std::initializer_list<std::uint64_t> numbers) {
   for (const auto n : numbers) out.fixed(n);
@@ -46,39 +45,33 @@ bool encode_raft_message(const raft_message& message, std::string_view sender_ad
   }
   out.text(sender);
   switch (message.type) {
-    case RAFT_IO_APPEND_ENTRIES: write_entries(out, message.append_entries, stamp_us); return true;
-    case RAFT_IO_APPEND_ENTRIES_RESULT: {
+    case RAFT_APPEND_ENTRIES: write_entries(out, message.append_entries, stamp_us); return true;
+    case RAFT_APPEND_ENTRIES_RESULT: {
       const auto& m = message.append_entries_result;
       write(out, {m.term, m.rejected, m.last_log_index, static_cast<std::uint64_t>(stamp_us)});
       return true;
     }
-    case RAFT_IO_REQUEST_VOTE: {
+    case RAFT_REQUEST_VOTE: {
       const auto& m = message.request_vote;
       write(out, {m.term, m.candidate_id, m.last_log_index, m.last_log_term});
       out.fixed(static_cast<std::uint8_t>(m.disrupt_leader));
       out.fixed(static_cast<std::uint8_t>(m.pre_vote));
       return true;
     }
-    case RAFT_IO_REQUEST_VOTE_RESULT: {
+    case RAFT_REQUEST_VOTE_RESULT: {
       const auto& m = message.request_vote_result;
       write(out, {m.term});
       out.fixed(static_cast<std::uint8_t>(m.vote_granted));
-      out.fixed(static_cast<std::uint8_t>(m.pre_vote));
+      out.fixed(m.version < 2 ? vote_of_unknown_kind : m.pre_vote ? pre_vote_result : real_vote_result);
       return true;
     }
-    case RAFT_IO_TIMEOUT_NOW: {
+    case RAFT_TIMEOUT_NOW: {
       const auto& m = message.timeout_now;
       write(out, {m.term, m.last_log_index, m.last_log_term});
       return true;
     }
     default: return false;
   }
-}
-
-decoded_raft_message::~decoded_raft_message() {
-  if (!entries_) return;
-  raft_free(entries_[0].batch);
-  raft_free(entries_);
 }
 
 bool decoded_raft_message::decode_entries(byte_reader& in) {
@@ -91,27 +84,16 @@ bool decoded_raft_message::decode_entries(byte_reader& in) {
   constexpr std::size_t entry_bytes_min = 8 + 1 + 1;
   const auto count = in.varint();
   if (!in.ok() || count > in.left() / entry_bytes_min) return false;
-  if (count == 0) return true;
-  // One batch holds the data of all: C-raft frees entries it received by their batch. Padded so that each is aligned.
-  auto* batch = static_cast<char*>(raft_malloc(in.left() + 8 * count));
-  entries_ = static_cast<raft_entry*>(raft_calloc(count, sizeof *entries_));
-  if (!batch || !entries_) {
-    raft_free(batch);
-    return false;
-  }
-  std::size_t used = 0;
-  for (std::uint64_t i = 0; i < count; ++i) {
-    auto& entry = entries_[i];
-    entry.batch = batch;
+  entries_.resize(count);
+  for (auto& entry : entries_) {
     entry.term = in.fixed<std::uint64_t>();
-    entry.type = in.fixed<std::uint8_t>();
+    const auto type = in.fixed<std::uint8_t>();
     const auto data = in.text();
-    if (!in.ok() || entry.term == 0 || entry.type < RAFT_COMMAND || entry.type > RAFT_CHANGE) return false;
-    entry.buf = {batch + used, data.size()};
-    if (!data.empty()) std::memcpy(batch + used, data.data(), data.size());
-    used += (data.size() + 7) / 8 * 8;
+    if (!in.ok() || entry.term == 0 || type < RAFT_COMMAND || type > RAFT_CHANGE) return false;
+    entry.type = static_cast<raft_entry_type>(type);
+    entry.buf = {const_cast<char*>(data.data()), data.size()};
   }
-  append.entries = entries_;
+  append.entries = entries_.data();
   append.n_entries = static_cast<unsigned>(count);
   return true;
 }
@@ -119,7 +101,9 @@ bool decoded_raft_message::decode_entries(byte_reader& in) {
 bool decoded_raft_message::decode(std::uint64_t sender, std::string_view bytes) {
   byte_reader in(bytes);
   if (in.fixed<std::uint8_t>() != message_version) return false;
-  message_.type = in.fixed<std::uint8_t>();
+  const auto type = in.fixed<std::uint8_t>();
+  if (type < RAFT_APPEND_ENTRIES || type > RAFT_TIMEOUT_NOW) return false;
+  message_.type = static_cast<raft_message_type>(type);
   address_ = in.text();
   if (const auto end = address_.find('\0'); end != std::string::npos) {
     byte_reader behind(std::string_view(address_).substr(end + 1));
@@ -131,10 +115,10 @@ bool decoded_raft_message::decode(std::uint64_t sender, std::string_view bytes) 
   message_.server_id = sender;
   message_.server_address = address_.c_str();
   switch (message_.type) {
-    case RAFT_IO_APPEND_ENTRIES:
+    case RAFT_APPEND_ENTRIES:
       if (!decode_entries(in)) return false;
       break;
-    case RAFT_IO_APPEND_ENTRIES_RESULT: {
+    case RAFT_APPEND_ENTRIES_RESULT: {
       auto& m = message_.append_entries_result;
       m.term = in.fixed<std::uint64_t>();
       m.rejected = in.fixed<std::uint64_t>();
@@ -142,7 +126,7 @@ bool decoded_raft_message::decode(std::uint64_t sender, std::string_view bytes) 
       stamp_us_ = in.fixed<std::int64_t>();
       break;
     }
-    case RAFT_IO_REQUEST_VOTE: {
+    case RAFT_REQUEST_VOTE: {
       auto& m = message_.request_vote;
       m.term = in.fixed<std::uint64_t>();
       m.candidate_id = in.fixed<std::uint64_t>();
@@ -152,16 +136,17 @@ bool decoded_raft_message::decode(std::uint64_t sender, std::string_view bytes) 
       m.pre_vote = read_flag(in);
       break;
     }
-    case RAFT_IO_REQUEST_VOTE_RESULT: {
+    case RAFT_REQUEST_VOTE_RESULT: {
       auto& m = message_.request_vote_result;
       m.term = in.fixed<std::uint64_t>();
       m.vote_granted = read_flag(in);
       const auto pre_vote = in.fixed<std::uint8_t>();
-      if (pre_vote > raft_tribool_false) return false;
-      m.pre_vote = static_cast<raft_tribool>(pre_vote);
+      if (pre_vote > real_vote_result) return false;
+      m.version = pre_vote == vote_of_unknown_kind ? 1 : 2;  // C-raft reads the flag from version 2 on
+      m.pre_vote = pre_vote == pre_vote_result;
       break;
     }
-    case RAFT_IO_TIMEOUT_NOW: {
+    case RAFT_TIMEOUT_NOW: {
       auto& m = message_.timeout_now;
       m.term = in.fixed<std::uint64_t>();
       m.last_log_index = in.fixed<std::uint64_t>();

@@ -5,7 +5,7 @@
 //   append entries   term prev_index prev_term commit stamp (8 each), count(varint), {term(8) type(1) data(text)}*
 //   its result       term rejected last_index stamp (8 each)
 //   request vote     term candidate last_index last_term (8 each), disrupt(1) pre_vote(1)
-//   its result       term(8) granted(1) pre_vote(1)
+//   its result       term(8) granted(1) kind(1: pre-vote, 2: vote, 0: unknown)
 //   timeout now      term last_index last_term (8 each)
 //
 // A stamp is the leader's steady clock in microseconds, negative when no quorum has confirmed it for an election timeout; the result
@@ -17,6 +17,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "cluster/raft/craft.hpp"
 
@@ -29,11 +30,10 @@ inline constexpr raft_index keepalive_index = raft_index{1} << 62;
 bool encode_raft_message(const raft_message& message, std::string_view sender_address, std::int64_t stamp_us,
                          std::string& out, std::optional<std::uint64_t> follower_us = {}, std::uint16_t promise_ms = 0);
 
-/// A decoded message; its entries' memory is given to C-raft by `release_entries`, or freed.
+/// A decoded message; its entries point into the bytes that it was decoded from.
 class decoded_raft_message {
  public:
   decoded_raft_message() = default;
-  ~decoded_raft_message();
   decoded_raft_message(const decoded_raft_message&) = delete;
   decoded_raft_message& operator=(const decoded_raft_message&) = delete;
 
@@ -44,8 +44,6 @@ class decoded_raft_message {
   std::int64_t stamp_us() const { return stamp_us_; }  ///< 0: it carries none
   std::optional<std::uint64_t> follower_us() const { return follower_us_; }  ///< none: from an older node
   std::optional<std::uint16_t> promise_ms() const { return promise_ms_; }    ///< likewise
-  /// C-raft's receive callback owns the entries from now on.
-  void release_entries() { entries_ = nullptr; }
 
  private:
   bool decode_entries(class byte_reader& in);
@@ -54,7 +52,7 @@ class decoded_raft_message {
   std::int64_t stamp_us_ = 0;
   std::optional<std::uint64_t> follower_us_;
   std::optional<std::uint16_t> promise_ms_;
-  raft_entry* entries_ = nullptr;
+  std::vector<raft_entry> entries_;
 };
 
 }  // namespace waggle

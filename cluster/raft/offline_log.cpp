@@ -1,7 +1,7 @@
 #include "cluster/raft/offline_log.hpp"
 
 #include "cluster/raft/log_codec.hpp"
-#include "cluster/raft/raft_driver.hpp"
+#include "cluster/raft/member_codec.hpp"
 #include "cluster/raft/rocks_raft_storage.hpp"
 
 namespace waggle {

@@ -1,5 +1,5 @@
 #pragma once
-// One group's consensus: C-raft 0.15 driven as a deterministic core. No threads, no clock of its own, no I/O but
+// One group's consensus: C-raft driven as a deterministic core. No threads, no clock of its own, no I/O but
 // through raft_storage and raft_transport; the same code runs in the node and in the simulators.
 //
 //   propose ──▶ C-raft ──▶ storage.append ─ ─ ─▶ on_append_done ──▶ C-raft commits ──▶ apply(index, data) in order
@@ -14,8 +14,7 @@
 // may be committed later, or found on disk by the next core; whoever waited must be told so or ask again by request id.
 //
 // A storage failure ends the core: `failed()`, all open proposals lost, no call does anything more. The owner heals the
-// storage, drops the core and makes a new one from the same storage, the same path as boot. (C-raft's own answer to a
-// failed append is to truncate its log, which corrupts it when several appends are under way; it never hears of one.)
+// storage, drops the core and makes a new one from the same storage, the same path as boot.
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -35,7 +34,7 @@
 namespace waggle {
 
 /// A rule that the simulator can switch off, to show that it finds the resulting fault. A node keeps all of them.
-enum class raft_safeguard : std::uint8_t { none, store_before_campaign, promised_lease, one_vote_per_term };
+enum class raft_safeguard : std::uint8_t { none, promised_lease, one_vote_per_term, configuration_at_its_index };
 
 struct raft_options {
   std::uint64_t self_id = 1;      ///< > 0, unique in the group
@@ -120,8 +119,7 @@ class raft_core final : public raft_storage_listener {
   bool is_leader() const;
   /// It has asked another to take over, and refuses proposals until that has happened or failed.
   bool handing_over() const;
-  /// Something appended is not committed yet: what is proposed after it goes together. (C-raft commits only what a quorum
-  /// shares with the leader's disk to its end, so whoever kept on proposing would see nothing committed.)
+  /// Something appended is not committed yet: what is proposed after it goes together.
   bool writing() const;
   /// Leader, and all that leaders before it have committed is delivered.
   bool settled() const;

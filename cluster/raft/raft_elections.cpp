@@ -1,93 +1,83 @@
-// When a node may campaign, vote or be handed the leadership, and the lease that follows from those rules.
-// C-raft 0.15 lacks all of them; docs/internals/adr/0051-c-raft-safety-fixes.md names the upstream fixes.
-#include <climits>
-#include <utility>
+#include "cluster/raft/raft_elections.hpp"
 
-#include "cluster/raft/raft_driver.hpp"
+#include <algorithm>
+#include <vector>
+
+#include "cluster/raft/raft_lease.hpp"
 
 namespace waggle {
 
-// ---- campaigns and votes
-
-/// C-raft adopts a configuration when its append completes, and only if the node is still a follower then. A candidate
-/// would also advertise entries that a crash can take from it.
-bool raft_core::impl::must_store_first() const {
-  return !appends.empty() && keeps(raft_safeguard::store_before_campaign);
+void raft_elections::wait_out_earlier_promise(std::uint64_t random) {
+  votes_from_us_ = time_.steady_us() + std::max(timeout_us(), std::int64_t{1000} * promise_ms_max);
+  // A campaign is a vote for oneself, so the promise forbids it too.
+  turn_us_ = votes_from_us_ + static_cast<std::int64_t>(random % static_cast<std::uint64_t>(timeout_us()));
 }
 
-void raft_core::impl::run_timers() {
-  // A campaign is a vote for oneself, so a promise from before a restart forbids it too.
-  const bool waits = raft.state == RAFT_FOLLOWER && (must_store_first() || time.steady_us() < votes_from_us);
-  if (!waits) {
-    on_tick(&io);
-    return;
+/// Two that campaign at once split the votes and wait for another timeout. So the followers of a leader have an order,
+/// which differs from group to group and from term to term.
+void raft_elections::note_leader(std::uint64_t leader) {
+  constexpr std::uint64_t turns_per_timeout = 4;
+  std::uint64_t followers = 0, before = 0;
+  for (const auto& member : engine_.log().newest().members) {
+    if (member.role != raft_role::voter || member.id == leader) continue;
+    ++followers;
+    before += member.id < options_.self_id ? 1 : 0;
   }
-  // Restarting the timer keeps nodes that started together from campaigning together when the wait ends.
-  if (io.time(&io) - raft.election_timer_start < raft.follower_state.randomized_election_timeout) return;
-  give_up_silent_leader();
-  raft.election_timer_start = io.time(&io);
+  const auto turn = followers == 0 ? 0 : (before + options_.group.value + engine_.term()) % followers;
+  const auto delay_us = static_cast<std::uint64_t>(timeout_us()) * turn / std::max(turns_per_timeout, followers);
+  leader_heard_us_ = time_.steady_us();
+  turn_us_ = std::max(leader_heard_us_ + timeout_us() + 1000, votes_from_us_) + static_cast<std::int64_t>(delay_us);
+  overdue_ = false;
 }
 
-bool raft_core::impl::may_vote(const raft_request_vote& request) const {
-  // C-raft disregards its earlier vote when the candidate is the target of its leadership transfer.
-  const bool voted_for_another = !request.pre_vote && request.term == raft.current_term && raft.voted_for != 0 &&
-                                 raft.voted_for != request.candidate_id;
-  if (voted_for_another && keeps(raft_safeguard::one_vote_per_term)) return false;
-  return request.disrupt_leader || time.steady_us() >= votes_from_us;
+void raft_elections::receive_vote_request(const raft_message& request) {
+  const auto& vote = request.request_vote;
+  const auto now = time_.steady_us();
+  if (!vote.disrupt_leader && now < votes_from_us_) return;
+  // The library withholds a follower's vote until its own timeout, so the slower half would decide when there is a
+  // new leader.
+  if (!vote.disrupt_leader && engine_.follows() && engine_.leader() != 0 && now - leader_heard_us_ > timeout_us() &&
+      !is_sole_voter())
+    engine_.forget_leader();
+  const auto before = engine_.hard_state();
+  if (options_.without == raft_safeguard::one_vote_per_term && !vote.pre_vote && vote.term == before.term &&
+      engine_.stored() == engine_.log().last_index())
+    engine_.restart({before.term, 0});
+  engine_.receive(request);
+  const auto after = engine_.hard_state();
+  if (after != before && after.voted_for != 0) turn_us_.reset();
 }
 
-// ---- leadership transfer
+void raft_elections::receive_invitation(const raft_message& invitation) {
+  if (is_sole_voter()) return;
+  invited_to_ = invitation.timeout_now.term + 1;
+  engine_.receive(invitation);
+  if (!engine_.follows()) turn_us_.reset();
+}
 
-std::uint64_t raft_core::impl::best_successor() const {
-  std::uint64_t best = 0;
-  std::pair<std::uint64_t, std::int64_t> best_rank;
-  for (unsigned i = 0; i < raft.configuration.n; ++i) {
-    const auto& server = raft.configuration.servers[i];
-    if (server.role != RAFT_VOTER || server.id == opts.self_id) continue;
-    const std::pair rank(matched(server.id), answer_of(server.id).stamp_us);
-    if (best != 0 && rank <= best_rank) continue;
-    best = server.id;
-    best_rank = rank;
+void raft_elections::tick() {
+  const auto now = time_.steady_us();
+  if (engine_.follows() && now < votes_from_us_) return;
+  if (turn_us_ && now < *turn_us_) return;
+  if (is_sole_voter()) {
+    lead_alone();
+  } else if (!turn_us_) {
+    engine_.tick();
+  } else if (engine_.log().is_voter(options_.self_id)) {
+    overdue_ = true;
+    if (engine_.stored() < engine_.log().last_index()) return;
+    turn_us_.reset();
+    engine_.campaign();
   }
-  return best;
 }
 
-/// C-raft sends TimeoutNow once the log is sent, not stored. A node of release 0.1.0 would campaign on that.
-bool raft_core::impl::may_invite(std::uint64_t successor) const {
-  return matched(successor) == window.last_index() || !keeps(raft_safeguard::store_before_campaign);
-}
+bool raft_elections::is_sole_voter() const { return engine_.log().voters() == std::vector{options_.self_id}; }
 
-/// C-raft keeps a transfer open after it has stepped down, and would refuse the first entry of its next term.
-void raft_core::impl::end_earlier_transfer() {
-  if (auto* open = std::exchange(raft.transfer, nullptr)) open->cb(open);
-}
-
-// ---- the lease
-
-raft_core::impl::answer raft_core::impl::answer_of(std::uint64_t member) const {
-  if (member == opts.self_id) return {.stamp_us = time.steady_us(), .promise_ms = promise_ms()};
-  const auto heard = lead.heard.find(member);
-  return heard == lead.heard.end() ? answer() : heard->second;
-}
-
-std::int64_t raft_core::lease_until_us() const {
-  const auto& self = *impl_;
-  if (self.lead.given_away) return 0;
-  return self.reached_by_quorum([&self](std::uint64_t voter) -> std::int64_t {
-    const auto last = self.answer_of(voter);
-    const std::int64_t ms =
-        self.keeps(raft_safeguard::promised_lease) ? last.promise_ms : self.opts.election_timeout_ms;
-    return last.stamp_us == 0 ? 0 : last.stamp_us + ms * 1000 * clock_percent_min / 100;
-  });
-}
-
-int raft_core::heartbeat_ms_max() const {
-  const auto& self = *impl_;
-  if (!self.leads()) return INT_MAX;
-  int shortest = self.promise_ms();
-  for (const auto& [peer, last] : self.lead.heard)
-    if (last.stamp_us != 0 && role_of(peer) == raft_role::voter) shortest = std::min(shortest, last.promise_ms);
-  return std::max(shortest, promise_ms_min) / 2;
+/// The library would elect a sole voter in the current term, which may have had another leader.
+void raft_elections::lead_alone() {
+  if (engine_.stored() < engine_.log().last_index()) return;
+  turn_us_.reset();
+  engine_.restart({engine_.term() + 1, options_.self_id});
 }
 
 }  // namespace waggle

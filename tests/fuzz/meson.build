@@ -12,7 +12,7 @@ fuzz_targets = {
   'fuzz_qdrant': [qdrant_requests_dep],
   'fuzz_query_text': [text_dep],
   'fuzz_mcp': [mcp_messages_dep],
-  'fuzz_record': [records_dep, raft_codecs_dep],
+  'fuzz_record': [records_dep, raft_codecs_dep, raft_dep],
   'fuzz_segment': [segment_dep],
 }
 foreach name, deps : fuzz_targets

@@ -11,14 +11,14 @@ void consensus_checks::check_message(group_id group, std::uint64_t from, std::ui
   if (!decoded.decode(from, raft_message))
     throw violation("node " + std::to_string(from) + " sent a malformed message");
   const auto& message = decoded.message();
-  if (message.type == RAFT_IO_REQUEST_VOTE) {
+  if (message.type == RAFT_REQUEST_VOTE) {
     if (!message.request_vote.pre_vote) check_vote(group, message.request_vote.term, from, from);
-  } else if (message.type == RAFT_IO_REQUEST_VOTE_RESULT) {
+  } else if (message.type == RAFT_REQUEST_VOTE_RESULT) {
     const auto& vote = message.request_vote_result;
-    if (vote.vote_granted && vote.pre_vote == raft_tribool_false) check_vote(group, vote.term, from, to);
-  } else if (message.type == RAFT_IO_APPEND_ENTRIES_RESULT) {
+    if (vote.vote_granted && !vote.pre_vote) check_vote(group, vote.term, from, to);
+  } else if (message.type == RAFT_APPEND_ENTRIES_RESULT) {
     if (message.append_entries_result.rejected == keepalive_index) ++keepalives_;
-  } else if (message.type == RAFT_IO_APPEND_ENTRIES) {
+  } else if (message.type == RAFT_APPEND_ENTRIES) {
     const auto term = message.append_entries.term;
     if (leaders_.try_emplace({group, term}, from).first->second != from)
       throw violation("term " + std::to_string(term) + " has two leaders");

@@ -14,8 +14,8 @@ const std::map<std::string, mutant> mutants = {
     {"no-fsync", mutant::no_fsync},         {"early-answer", mutant::early_answer}, {"no-fence", mutant::no_fence},
     {"no-owner-check", mutant::no_owner_check}, {"double-apply", mutant::double_apply},
     {"own-group", mutant::own_group}, {"no-witness", mutant::no_witness},
-    {"early-campaign", mutant::early_campaign}, {"own-timeout-lease", mutant::own_timeout_lease}, {"second-vote", mutant::second_vote},
-    {"shown-steps", mutant::shown_steps}, {"no-zones", mutant::no_zones}};
+    {"own-timeout-lease", mutant::own_timeout_lease}, {"second-vote", mutant::second_vote},
+    {"shown-steps", mutant::shown_steps}, {"no-zones", mutant::no_zones}, {"misplaced-members", mutant::misplaced_members}};
 
 double seconds_since(std::chrono::steady_clock::time_point began) {
   return std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count();

@@ -12,9 +12,9 @@ constexpr std::int64_t second_us = 1'000'000;
 
 raft_safeguard safeguard_removed_by(mutant fault) {
   switch (fault) {
-    case mutant::early_campaign: return raft_safeguard::store_before_campaign;
     case mutant::own_timeout_lease: return raft_safeguard::promised_lease;
     case mutant::second_vote: return raft_safeguard::one_vote_per_term;
+    case mutant::misplaced_members: return raft_safeguard::configuration_at_its_index;
     default: return raft_safeguard::none;
   }
 }
@@ -133,6 +133,10 @@ class world {
   void check_members(group_id group) {
     for (const auto& m : members_)
       if (const auto news = m->status(group).news(); news && m->alive()) net_.checks().check_members(group, *news);
+    // No disk fails in a run with faults of elections only.
+    for (const auto& m : members_)
+      if (options_.seed % 3 == 0 && m->alive() && m->status(group).failed)
+        throw violation("the raft core of node " + std::to_string(m->id()) + " has failed on a sound disk");
   }
 
   /// Clients rarely read in this window, because most of them are waiting for the leader that was cut off.

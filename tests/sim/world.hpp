@@ -16,9 +16,9 @@ enum class mutant : std::uint8_t {
   double_apply,    ///< a repeated write is taken for a new one
   own_group,       ///< who joins begins a group of its own and does not wait for the leader's log
   no_witness,      ///< a tenant's new group takes it in without asking whether every member has all that the old one wrote
-  early_campaign,     ///< a node campaigns while it is still storing entries
   own_timeout_lease,  ///< a leader takes its own election timeout for that of its followers
-  second_vote,        ///< the target of a leadership transfer gets a vote that was already cast
+  second_vote,        ///< a node forgets the vote that it has cast in this term
+  misplaced_members,  ///< a follower takes a configuration for the first new entry of its message
   shown_steps,        ///< a shard shows each step of a staged write
   no_zones,           ///< the controller knows no zones
 };

@@ -4,10 +4,9 @@ ThreadSanitizer cannot see the atomics by which the packaged library hands messa
 the resulting reports would hide every race in an actor.
 """
 
-import subprocess
 from pathlib import Path
-from urllib.parse import urljoin
 
+from tools.dev import debian_source
 from tools.dev.process import ROOT, CommandError, run_logged
 
 VERSION = "0.17.6"
@@ -20,8 +19,7 @@ def ensure_built() -> Path:
     library = FOLDER / f"libcaf_core.so.{VERSION}"
     if library.exists():
         return FOLDER
-    archive = FOLDER / f"actor-framework_{VERSION}.orig.tar.gz"
-    _run("/usr/lib/apt/apt-helper", "download-file", urljoin(_package_url(), archive.name), archive, f"SHA256:{SHA256}")
+    archive = debian_source.fetch("actor-framework", VERSION, SHA256)
     _run("tar", "-xf", archive, "-C", FOLDER, "--strip-components=1")
     # ripemd_160.cpp goes last because it leaves one-letter macros defined.
     sources = sorted(FOLDER.glob("libcaf_core/src/**/*.cpp"), key=lambda path: (path.stem == "ripemd_160", path))
@@ -30,15 +28,6 @@ def ensure_built() -> Path:
     _run("g++", "-std=c++14", "-O1", "-g1", "-w", "-fsanitize=thread", "-fPIC", "-shared", unity, "-o", output)
     output.rename(library)
     return FOLDER
-
-
-def _package_url() -> str:
-    """The source lies beside the binary package, on whichever mirror this machine uses."""
-    query = ["apt-get", "download", "--print-uris", "libcaf-dev"]
-    listed = subprocess.run(query, capture_output=True, text=True, check=False).stdout
-    if "'" not in listed:
-        raise CommandError("apt knows no address for libcaf-dev; run apt-get update")
-    return listed.split("'")[1]
 
 
 def _run(*command: str | Path) -> None:

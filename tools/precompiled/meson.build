@@ -23,3 +23,5 @@ endforeach
 # request. `hot_args` raises that limit, but a precompiled header would reset it, so a `hot_unit` has none.
 hot_unit = {'command': unity_command}
 hot_args = cpp.get_id() == 'gcc' ? ['--param=inline-unit-growth=200'] : []
+
+subdir('craft')

@@ -161,7 +161,7 @@ TEST_CASE("raft: a leader that hears nobody loses its lease before another is el
   CHECK(leader.core->confirmed_us() == 0);
 }
 
-// C-raft 0.15 answers a candidate of an older term so that it never hears of the newer one.
+// C-raft answers a candidate of an older term so that it never hears of the newer one.
 TEST_CASE("raft: who has the newest log leads, also when somebody else has campaigned in vain") {
   world w(5);
   auto& first = elect(w);

@@ -1,11 +1,13 @@
-// The rules that C-raft 0.15 lacks for votes, campaigns, truncation and leases. Some tests play a node's peers
-// themselves.
+// The safety of votes, campaigns, truncation, configurations and leases. Some tests play a node's peers themselves.
+// C-raft's messages begin with a version, which the wire format does not have.
 #include <doctest/doctest.h>
 
 #include <algorithm>
+#include <array>
 #include <cstdlib>
 #include <cstring>
 
+#include "cluster/raft/member_codec.hpp"
 #include "cluster/raft/message_codec.hpp"
 #include "raft_world.hpp"
 
@@ -52,7 +54,7 @@ void append(peer& node, std::uint64_t from, raft_append_entries head, raft_term 
   raft_entry entry{entry_term, RAFT_COMMAND, {data.data(), data.size()}, nullptr};
   head.entries = &entry;
   head.n_entries = 1;
-  tell(node, from, {.type = RAFT_IO_APPEND_ENTRIES, .append_entries = head}, stamp_us);
+  tell(node, from, {.type = RAFT_APPEND_ENTRIES, .append_entries = head}, stamp_us);
 }
 
 /// What `read` finds in the undelivered messages of one type.
@@ -76,7 +78,7 @@ peer& step_down_during_transfer(world& w) {
   auto& old = lead(w);
   w.lets = [](auto, auto) { return false; };
   REQUIRE(old.core->transfer(2).has_value());
-  tell(old, 3, {.type = RAFT_IO_APPEND_ENTRIES_RESULT, .append_entries_result = {old.core->term() + 1, 1, 1}});
+  tell(old, 3, {.type = RAFT_APPEND_ENTRIES_RESULT, .append_entries_result = {0, old.core->term() + 1, 1, 1}});
   REQUIRE_FALSE(old.core->is_leader());
   w.mail.clear();
   return old;
@@ -96,13 +98,13 @@ TEST_CASE("raft safety: a node that is storing a membership change does not lose
 
   SUBCASE("the leader waits with TimeoutNow") {
     REQUIRE(old.core->transfer(slow.id).has_value());
-    CHECK_FALSE(is_posted(w, RAFT_IO_TIMEOUT_NOW));
+    CHECK_FALSE(is_posted(w, RAFT_TIMEOUT_NOW));
     run(w, 200);
   }
   SUBCASE("a leader of release 0.1.0 does not wait") {
     w.isolated = old.id;
     const auto term = old.core->term();
-    tell(slow, old.id, {.type = RAFT_IO_TIMEOUT_NOW, .timeout_now = {term, old.core->last_index(), term}});
+    tell(slow, old.id, {.type = RAFT_TIMEOUT_NOW, .timeout_now = {0, term, old.core->last_index(), term}});
     old.core->stop();
     run(w, 200);
   }
@@ -137,10 +139,10 @@ TEST_CASE("raft safety: the target of a transfer gets no second vote in a term")
   for (const raft_id candidate : {3, 2, 3}) {
     w.mail.clear();
     tell(old, candidate,
-         {.type = RAFT_IO_REQUEST_VOTE,
-          .request_vote = {term, candidate, old.core->last_index(), term - 1, true, false}});
-    const auto votes = posted(w, RAFT_IO_REQUEST_VOTE_RESULT,
-                              [](const auto& m) { return m.message().request_vote_result.vote_granted; });
+         {.type = RAFT_REQUEST_VOTE,
+          .request_vote = {0, term, candidate, old.core->last_index(), term - 1, true, false}});
+    const auto votes =
+        posted(w, RAFT_REQUEST_VOTE_RESULT, [](const auto& m) { return m.message().request_vote_result.vote_granted; });
     CHECK(std::ranges::count(votes, 1U) == (candidate == 3 ? 1 : 0));
   }
 }
@@ -149,8 +151,8 @@ TEST_CASE("raft safety: a leader that is re-elected during its own transfer begi
   world w(4);
   auto& old = step_down_during_transfer(w);
   const auto term = old.core->term(), last = old.core->last_index();
-  tell(old, 3, {.type = RAFT_IO_APPEND_ENTRIES, .append_entries = {term, last, term - 1, last}});
-  tell(old, 3, {.type = RAFT_IO_TIMEOUT_NOW, .timeout_now = {term, last, term - 1}});
+  tell(old, 3, {.type = RAFT_APPEND_ENTRIES, .append_entries = {0, term, last, term - 1, last}});
+  tell(old, 3, {.type = RAFT_TIMEOUT_NOW, .timeout_now = {0, term, last, term - 1}});
   w.lets = [](auto, auto) { return true; };
   run(w, 400);
   REQUIRE(old.core->is_leader());
@@ -208,28 +210,111 @@ TEST_CASE("raft safety: the stamp of a message that is dropped for memory is not
   auto& node = *w.peers[0];
   node.log_memory_bytes_max = 1000;
   node.crash(0);
-  append(node, 2, {2, 1, 1, 1}, 2, std::string(3000, 'x'), 100);
-  append(node, 2, {2, 2, 2, 1}, 2, "dropped", 200);
+  append(node, 2, {0, 2, 1, 1, 1}, 2, std::string(3000, 'x'), 100);
+  append(node, 2, {0, 2, 2, 2, 1}, 2, "dropped", 200);
   REQUIRE(node.core->last_index() == 2);
   node.disk.complete_all();
-  CHECK(posted(w, RAFT_IO_APPEND_ENTRIES_RESULT, [](const auto& m) { return m.stamp_us(); }) ==
+  CHECK(posted(w, RAFT_APPEND_ENTRIES_RESULT, [](const auto& m) { return m.stamp_us(); }) ==
         std::vector<std::uint64_t>{100});
 }
 
 TEST_CASE("raft safety: an entry that is replaced and comes back while it is being stored counts once") {
   world w(9);
   auto& node = *w.peers[0];
-  append(node, 2, {2, 1, 1, 1}, 2, "first");
-  append(node, 3, {3, 1, 1, 1}, 3, "rival");
-  append(node, 2, {4, 1, 1, 1}, 2, "first");
-  append(node, 2, {4, 2, 2, 1}, 4, "not yet stored");
+  append(node, 2, {0, 2, 1, 1, 1}, 2, "first");
+  append(node, 3, {0, 3, 1, 1, 1}, 3, "rival");
+  append(node, 2, {0, 4, 1, 1, 1}, 2, "first");
+  append(node, 2, {0, 4, 2, 2, 1}, 4, "not yet stored");
   while (node.disk.waiting() > 1) node.disk.complete();
   const auto acknowledged = [&w] {
-    return posted(w, RAFT_IO_APPEND_ENTRIES_RESULT,
+    return posted(w, RAFT_APPEND_ENTRIES_RESULT,
                   [](const auto& m) { return m.message().append_entries_result.last_log_index; })
         .back();
   };
   CHECK(acknowledged() <= node.disk.disk.entries.size());
   node.disk.complete();
   CHECK(acknowledged() == 3);
+}
+
+TEST_CASE("raft safety: a configuration that is not the first entry of its message is undone with its own entry") {
+  world w(10);
+  auto& node = *w.peers[0];
+  auto without_node = encode_members({{2, "node-2", raft_role::voter}, {3, "node-3", raft_role::voter}}).value();
+  std::string command = "stays";
+  std::array entries{raft_entry{2, RAFT_COMMAND, {command.data(), command.size()}, nullptr},
+                     raft_entry{2, RAFT_CHANGE, {without_node.data(), without_node.size()}, nullptr}};
+  tell(node, 2, {.type = RAFT_APPEND_ENTRIES, .append_entries = {0, 2, 1, 1, 1, entries.data(), 2}});
+  CHECK(node.core->members_index() == 3);
+  append(node, 3, {0, 3, 2, 2, 1}, 3, "instead");
+  node.disk.complete_all();
+  CHECK(node.core->members().size() == 3);
+  // Only a voter campaigns, and that is for the library to say.
+  tell(node, 3, {.type = RAFT_TIMEOUT_NOW, .timeout_now = {0, 3, 3, 3}});
+  CHECK(is_posted(w, RAFT_REQUEST_VOTE));
+}
+
+TEST_CASE("raft safety: the last voter of a group leads in a term of its own") {
+  world w(11);
+  auto& old = lead(w);
+  const auto ignore = [](const result<void>&) {};
+  REQUIRE(old.core->remove_member(3, ignore).has_value());
+  run(w, 200);
+  REQUIRE(old.core->assign_role(old.id, raft_role::standby, ignore).has_value());
+  const auto term = old.core->term();
+  auto& last = *w.peers[1];
+  run_until(w, [&] { return last.core->settled(); });
+  CHECK(last.core->term() > term);
+  const auto index = last.propose({"x"}).value();
+  run(w, 300);
+  CHECK(old.applied == index);
+}
+
+TEST_CASE("raft safety: ticks in quick succession delay no write") {
+  world w(12);
+  auto& leader = lead(w);
+  for (int i = 0; i < 3; ++i) {
+    w.time.now_ms += 1;
+    leader.core->beat();
+  }
+  // No time passes, so no heartbeat is due.
+  const auto index = leader.propose({"x"}).value();
+  for (int i = 0; i < 4; ++i) {
+    for (auto& node : w.peers) node->disk.complete_all();
+    w.deliver(false);
+  }
+  CHECK(leader.applied == index);
+}
+
+TEST_CASE("raft safety: a follower with a snapshot of an earlier term continues after it") {
+  world w(13);
+  for (auto& node : w.peers) {
+    node->log_memory_bytes_max = 20'000;
+    node->crash(0);
+  }
+  auto& leader = lead(w);
+  auto& lagging = *w.peers[2];
+  w.isolated = lagging.id;
+  for (int i = 0; i < 400; ++i) {
+    if (!leader.core->writing()) REQUIRE(leader.propose({std::string(500, 'x')}).has_value());
+    for (auto& node : w.peers) node->core->set_applied(node->applied);
+    w.step(false);
+  }
+  run(w, 200);
+  const auto state = leader.core->describe_state().value();
+  REQUIRE(leader.core->first_index() > lagging.core->last_index());
+  REQUIRE(leader.core->transfer(2).has_value());
+  run_until(w, [&] { return w.peers[1]->core->settled(); });
+  lead(w);
+  const auto index = leader.propose({"after the snapshot"}).value();
+  w.isolated = 0;
+  run_until(w, [&] { return leader.behind.contains(lagging.id); });
+
+  lagging.core->stop();
+  lagging.disk.disk = {lagging.disk.disk.hard, state, state.first_index, {}};
+  lagging.start();
+  w.mail.clear();
+  leader.behind.clear();
+  run(w, 500);
+  CHECK(lagging.applied == index);
+  CHECK(leader.behind.empty());
 }

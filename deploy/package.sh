@@ -1,5 +1,5 @@
 #!/bin/bash
-# Builds the Debian package of the work tree into build/package.
+# Builds the Debian package and the relocatable archive of the work tree into build/package.
 # Needs the packages in tools/dev/packages/build.txt and deploy/packages.txt, but not root.
 set -euo pipefail
 
@@ -19,22 +19,26 @@ compile() {
   ninja -C "$BUILD" -j "$(nproc)" installables
 }
 
-# The version is the project's plus the commit's time and hash, so that apt sees a later commit as an upgrade.
-print_changelog() {
-  local version seconds
+print_seconds() {
+  if [[ -e .git ]]; then git log -1 --format=%ct; else date -r meson.build +%s; fi
+}
+
+# The project's version plus the commit's time and hash, so that apt sees a later commit as an upgrade.
+# A release sets RELEASE_VERSION instead.
+print_version() {
+  local version
   version=$(meson introspect --projectinfo "$BUILD" | python3 -c 'import json, sys; print(json.load(sys.stdin)["version"])')
-  if [[ -e .git ]]; then
-    seconds=$(git log -1 --format=%ct)
-    version+=+git$(date -u -d "@$seconds" +%Y%m%d%H%M%S).$(git rev-parse --short HEAD)
-  else
-    seconds=$(date -r meson.build +%s)
-  fi
+  [[ ! -e .git ]] || version+=+git$(date -u -d "@$(print_seconds)" +%Y%m%d%H%M%S).$(git rev-parse --short HEAD)
+  echo "${RELEASE_VERSION:-$version}"
+}
+
+print_changelog() {
   cat <<TEXT
-waggle ($version) bookworm; urgency=medium
+waggle ($VERSION) $(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release); urgency=medium
 
   * See CHANGELOG.md in /usr/share/doc/waggle.
 
- -- $MAINTAINER  $(date -u -R -d "@$seconds")
+ -- $MAINTAINER  $(date -u -R -d "@$(print_seconds)")
 TEXT
 }
 
@@ -47,6 +51,7 @@ MAINTAINER=$(deploy/maintainer.sh)
 # Meson applies a native file only to a new build directory.
 rm -rf "$BUILD" "$OUTPUT"
 compile
+VERSION=$(print_version)
 mkdir -p "$STAGING"
 cp -r deploy/debian "$STAGING"
 control=$(<deploy/debian/control)
@@ -54,4 +59,7 @@ echo "${control/@MAINTAINER@/"$MAINTAINER"}" >"$STAGING/debian/control"
 print_changelog >"$STAGING/debian/changelog"
 (cd "$STAGING" && MESON_BUILD_DIR=$ROOT/$BUILD dpkg-buildpackage --build=binary --no-sign --no-pre-clean)
 rm -rf "$STAGING"
-echo "To install it: sudo apt install" "./$OUTPUT"/waggle_*.deb
+/usr/bin/python3 deploy/archive/build.py "$BUILD" "$VERSION" "$OUTPUT"
+(cd "$OUTPUT" && sha256sum -- *.deb *.tar.gz >SHA256SUMS)
+echo "To install the package: sudo apt install" "./$OUTPUT"/waggle_*.deb
+echo "For other systems, or without root:" "$OUTPUT"/waggle-*.tar.gz

@@ -1,5 +1,6 @@
 # The context is the root of the repository, after `./waggle package`:
 #   docker build --file deploy/container/Dockerfile --tag localhost/waggle .
+# BASE must be the Debian release on which the package was built.
 ARG BASE=docker.io/library/debian:12-slim
 FROM ${BASE}
 

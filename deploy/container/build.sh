@@ -19,17 +19,17 @@ fail() {
 # With a store of its own, it leaves the machine's images alone.
 private_buildah() { buildah --root "$WORK/store" --runroot "$WORK/run" --storage-driver vfs "$@"; }
 
-# A minimal Debian 12 from this machine's mirrors, in place of debian:12-slim.
+# A minimal root of this machine's Debian release, from its mirrors, in place of the slim image.
 create_base() {
   local sources container
   # shellcheck disable=SC2016  # apt expands these.
   sources=$(apt-get indextargets --format 'deb $(REPO_URI) $(RELEASE) $(COMPONENT)' \
     'Created-By: Packages' 'Origin: Debian' | sort -u)
-  [[ -n $sources ]] || fail "apt has no package list of Debian 12; run apt-get update"
+  [[ -n $sources ]] || fail "apt has no package list of Debian; run apt-get update"
   # shellcheck disable=SC2016  # The second shell expands it.
   mmdebstrap --mode=root --variant=apt --aptopt="$WORK/apt.conf" --dpkgopt=force-unsafe-io \
     --customize-hook='cd "$1/etc" && rm -f hostname resolv.conf apt/apt.conf.d/99mmdebstrap' \
-    bookworm "$WORK/base" "$sources"
+    "$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)" "$WORK/base" "$sources"
   container=$(private_buildah from scratch)
   private_buildah add --quiet "$container" "$WORK/base" /
   private_buildah config --env PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin "$container"

@@ -9,6 +9,9 @@ from manual import PAGES, Block, block, blocks, blocks_of
 
 # (page, a fragment of the block): the reason.
 NOT_RUN = {
+    ("install", "tar -xf"): "needs the archive; tests/package runs it in a bare root",
+    ("install", "query facts"): "needs the archive; tests/package runs it in a bare root",
+    ("install", "query meanings"): "needs the archive; tests/package runs it in a bare root",
     ("install", "./waggle package"): "needs root and compiles the product; tests/package installs the package",
     ("install", "meson install"): "needs root and compiles the product; tests/package installs from a clone",
     ("cluster", "./waggle cluster up"): "uses fixed ports and a directory in the checkout",

@@ -27,3 +27,9 @@ def built_package():
     build_once("package", "deploy/package.sh")
     (deb,) = (BUILD / "package").glob("waggle_*.deb")
     return deb
+
+
+def built_archive():
+    build_once("package", "deploy/package.sh")
+    (archive,) = (BUILD / "package").glob("waggle-*.tar.gz")
+    return archive

@@ -1,9 +1,10 @@
-"""A minimal Debian 12 root, and a container that boots it with systemd and no network but its own loopback."""
+"""A minimal Debian root, and a container that boots it with systemd and no network but its own loopback."""
 
 import contextlib
 import fcntl
 import os
 import pathlib
+import platform
 import shlex
 import subprocess
 import time
@@ -32,10 +33,16 @@ def wait_until(condition, explain, seconds=90):
     return result
 
 
-def bootstrap(root):
+def this_release():
+    return platform.freedesktop_os_release()["VERSION_CODENAME"]
+
+
+def bootstrap(root, release=None, include=("systemd-sysv", "dbus")):
     """Creates `root` from the Debian mirrors and the download settings of this host's apt."""
+    release = release or this_release()
     line = "deb $(REPO_URI) $(RELEASE) $(COMPONENT)"
-    sources = run("apt-get", "indextargets", "--format", line, "Created-By: Packages", "Origin: Debian").splitlines()
+    listed = run("apt-get", "indextargets", "--format", line, "Created-By: Packages", "Origin: Debian")
+    sources = listed.replace(f" {this_release()}", f" {release}").splitlines()
     assert sources, "apt has no package list of Debian; run apt-get update"
     keys = [f"Acquire::{key}" for key in ("http", "https", "Retries", "Check-Date", "Check-Valid-Until")]
     settings = run("apt-config", "dump", "--no-empty", *keys).splitlines()
@@ -46,11 +53,11 @@ def bootstrap(root):
         "mmdebstrap",
         "--mode=root",
         "--variant=apt",
-        "--include=systemd-sysv,dbus",
+        *(f"--include={package}" for package in include),
         "--dpkgopt=force-unsafe-io",
         "--skip=cleanup/apt/lists",
         *(f"--aptopt={setting}" for setting in settings),
-        "bookworm",
+        release,
         root,
         *sorted(set(sources)),
     )

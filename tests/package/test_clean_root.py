@@ -1,4 +1,4 @@
-"""The package, and `meson install` from a clone, under systemd in a Debian 12 root without a checkout or a compiler.
+"""The package, and `meson install` from a clone, under systemd in a Debian root without a checkout or a compiler.
 
 The package is built from the work tree and the clone from HEAD. The containers need root.
 """

@@ -12,6 +12,21 @@ describe_venv() {
   fi
   venv=$(realpath -m -- "${!venv_variable:-$default}")
   python=${EMBEDDER_PYTHON:-/usr/bin/python3}
+  own_pip=
+  if [[ -z ${EMBEDDER_PYTHON:-} && -f $folder/../../../python/pip.whl ]]; then
+    use_python_of_archive "$(realpath -- "$folder/../../../python")"
+  fi
+}
+
+# The release archive has its own Python. Its OpenSSL knows only Debian's place for the trusted certificates.
+use_python_of_archive() {
+  local file
+  python=$1/bin/python3 own_pip=$1/pip.whl/pip
+  for file in "${SSL_CERT_FILE:-}" /etc/ssl/certs/ca-certificates.crt /etc/pki/tls/certs/ca-bundle.crt \
+    /etc/ssl/ca-bundle.pem "$1/ca-certificates.crt"; do
+    [[ ! -f $file ]] || break
+  done
+  export SSL_CERT_FILE=$file PIP_CERT=${PIP_CERT:-$file}
 }
 
 fail() {
@@ -20,7 +35,7 @@ fail() {
 }
 
 # A virtual environment holds absolute paths, so it is also out of date when it has moved.
-wanted_stamp() { echo "$venv" && "$python" -S -c 'import sys; print(sys.version_info[:2])' && cat "$requirements"; }
+wanted_stamp() { echo "$venv$own_pip" && "$python" -S -c 'import sys; print(sys.version_info[:2])' && cat "$requirements"; }
 is_current() { [[ -f $venv/installed && $(<"$venv/installed") == "$(wanted_stamp 2>/dev/null)" ]]; }
 
 # install_venv [PIP_OPTION…]: does nothing if the environment is current.
@@ -33,8 +48,9 @@ install_venv() {
     [[ -f $venv/pyvenv.cfg || -z $(ls -A "$venv" 2>/dev/null) ]] ||
       fail "$venv is not a virtual environment and not empty; set $venv_variable to another directory"
     echo "installing the Python packages of ${0##*/} into $venv" >&2
-    "$python" -m venv --clear "$venv" >&2 || fail "cannot create $venv; on Debian, install python3-venv"
-    "$venv/bin/pip" install --quiet --no-deps --only-binary :all: "$@" -r "$requirements" >&2 ||
+    "$python" -m venv --clear ${own_pip:+--without-pip} "$venv" >&2 ||
+      fail "cannot create $venv; on Debian, install python3-venv"
+    "$venv/bin/python" "${own_pip:-$venv/bin/pip}" install --quiet --no-deps --only-binary :all: "$@" -r "$requirements" >&2 ||
       fail "pip could not install $requirements"
     wanted_stamp >"$venv/installed"
   ) 9>"$venv.lock"

@@ -37,7 +37,8 @@ def test_points_end_on_every_node(make_cluster):
     at = int(time.time() * 1000) + 2500
     for n in range(30):
         cluster.nodes[n % 3].client().ok("PATCH", f"/collections/docs/vectors/{n}/expiry", {"expires_at": at})
-    cluster.all_agree("docs")
+    for node in cluster.nodes:  # on a slow machine, points may expire between two reads
+        cluster.wait_until(lambda node=node: cluster.points(node, "docs", "eventual") == cluster.points(cluster.leader(), "docs"))
     cluster.leader().kill9()  # whoever leads next frees them
     cluster.leader()
     time.sleep(max(0, at / 1000 - time.time()))

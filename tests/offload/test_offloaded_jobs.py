@@ -164,6 +164,9 @@ def test_one_that_is_due_for_distribution_waits_until_it_has_returned(start_worl
     Cluster.wait_until(lambda: groups_of(active.client(), "docs"))
     time.sleep(3)  # A node looks for such collections every second.
     assert idle.tier() == "bucket" and not groups_of(idle.client(), "docs")
+    # Later, and for the active tenant, a handover to a new leader may interrupt an attempt.
+    lines = [line for node in world.nodes for line in node.log_path.read_text().splitlines()]
+    assert not [line for line in lines if "spread over groups" in line and idle.id in line]
 
     def is_distributed():
         # A node that hands its leadership over right after a search leaves the return to the next search.
@@ -172,4 +175,3 @@ def test_one_that_is_due_for_distribution_waits_until_it_has_returned(start_worl
 
     Cluster.wait_until(is_distributed)
     assert contents(idle.points()) == before
-    assert not any("was not spread" in node.log_path.read_text() for node in world.nodes)

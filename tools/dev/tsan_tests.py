@@ -12,6 +12,8 @@ NEED_RELEASE_SPEED = (
     "tests/cluster/test_backups_by_replicas.py::test_a_follower_writes_it[False-json]",
     "tests/cluster/test_backups_by_replicas.py::test_a_follower_writes_it[True-json]",
     "tests/cluster/test_spread_answers.py::test_a_write_that_no_log_would_take_is_refused",
+    # Its shard is read again through parity, byte by byte, within one search's deadline.
+    "tests/hub/test_shared_vector_files.py::test_encrypted_vectors_are_stored_once_and_erased",
     # It starts 128 reads within one read's deadline.
     "tests/faults/test_distributed_faults.py::test_reads_that_wait_for_a_stalled_node_hold_up_no_other_tenant",
     # Each step of its six moves must commit within 2 s, beside writers on every node.

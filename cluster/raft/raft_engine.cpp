@@ -9,11 +9,7 @@
 
 namespace waggle {
 namespace {
-raft_event event_of(raft_event_type type) {
-  raft_event event{};
-  event.type = type;
-  return event;
-}
+raft_event event_of(raft_event_type type) { return {.type = type}; }
 
 /// The library frees the batch of entries that it does not pass on, and never reads it. Their data lies elsewhere.
 void give_batch(std::span<raft_entry> entries) {
@@ -192,12 +188,10 @@ void raft_engine::skip_compacted(raft_append_entries& append) const {
 }
 
 void raft_engine::note_contact(std::uint64_t peer) {
-  raft_message message{};
-  message.type = RAFT_APPEND_ENTRIES_RESULT;
-  message.server_id = peer;
-  message.server_address = "";
-  message.append_entries_result = {.term = term()};
-  receive(message);
+  receive({.type = RAFT_APPEND_ENTRIES_RESULT,
+           .server_id = peer,
+           .server_address = "",
+           .append_entries_result = {.term = term()}});
 }
 
 // ---- timers

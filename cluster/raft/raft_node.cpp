@@ -178,8 +178,10 @@ void raft_core::impl::apply_next() {
   while (running && !pending_failure && delivered < committed &&
          log().at(delivered + 1).type == raft_record_type::command) {
     const auto index = delivered + 1;
-    if (!proposals.empty() && proposals.front().first == index && ++proposals.front().first > proposals.front().last)
-      proposals.pop_front();
+    if (!proposals.empty() && proposals.front().first == index) {
+      proposals.front().first = index + 1;
+      if (index == proposals.front().last) proposals.pop_front();
+    }
     retention.note_delivered(index);
     apply(index, log().at(index).data);
     delivered = index;

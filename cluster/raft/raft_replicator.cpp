@@ -11,10 +11,7 @@ namespace {
 constexpr std::size_t chunks_per_log = 32;
 
 raft_message message_of(const raft_append_entries& append) {
-  raft_message message{};
-  message.type = RAFT_APPEND_ENTRIES;
-  message.append_entries = append;
-  return message;
+  return {.type = RAFT_APPEND_ENTRIES, .append_entries = append};
 }
 }  // namespace
 

@@ -1,5 +1,6 @@
 // A member's part in staged writes, as in actors/data/collection_state.
 #include "member.hpp"
+#include "storage/log/entry_codec.hpp"
 
 namespace waggle::sim {
 

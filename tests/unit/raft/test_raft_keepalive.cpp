@@ -38,8 +38,7 @@ TEST_CASE("raft keepalive: a message of the leader's earlier term acknowledges n
   for (const auto& letter : w.mail)
     if (letter.to == 2) late.push_back(letter.bytes);
   REQUIRE(late.size() == 1);
-  raft_message from_start{};
-  from_start.type = RAFT_APPEND_ENTRIES;
+  raft_message from_start{.type = RAFT_APPEND_ENTRIES};
   from_start.append_entries = raft_append_entries{};
   from_start.append_entries.term = leader.core->term();
   REQUIRE(encode_raft_message(from_start, "node-1", 1, late.emplace_back()));
@@ -72,8 +71,7 @@ TEST_CASE("raft keepalive: the leader ignores the length of the log in its resul
   const auto index = leader.propose({"on one disk"}).value();
   block_entries(leader);
   // As release 0.1.0 answers a keepalive of an earlier term: with an entry that it has in memory only.
-  raft_message answer{};
-  answer.type = RAFT_APPEND_ENTRIES_RESULT;
+  raft_message answer{.type = RAFT_APPEND_ENTRIES_RESULT};
   answer.append_entries_result = {0, term, keepalive_index, index};
   std::string bytes;
   REQUIRE(encode_raft_message(answer, "node-2", 0, bytes));

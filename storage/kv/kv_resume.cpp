@@ -1,6 +1,9 @@
 // How the store is opened, fails and comes back, what it keeps about tenants' databases, and its figures.
 #include <fcntl.h>
 #include <rocksdb/cache.h>
+#if __has_include(<rocksdb/advanced_cache.h>)
+#include <rocksdb/advanced_cache.h>
+#endif
 #include <rocksdb/perf_level.h>
 #include <rocksdb/statistics.h>
 #include <unistd.h>

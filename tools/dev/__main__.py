@@ -5,7 +5,7 @@ import sys
 from pathlib import Path
 from types import FrameType
 
-from tools.dev import commands
+from tools.dev import arm64, commands
 from tools.dev.build import RELEASE
 from tools.dev.coverage.command import coverage
 from tools.dev.process import CommandError, stop_children
@@ -37,6 +37,8 @@ def run(arguments: list[str]) -> int:
             tally = commands.tsan(tests)
         case ["coverage", *tests]:
             tally = coverage(tests)
+        case ["arm64"]:
+            tally = arm64.run()
         case ["upgrade", revision]:
             tally = commands.upgrade(revision)
         case _:

@@ -22,7 +22,9 @@ UPGRADE_TESTS = (
     "tests/released/test_rollback.py",
     "tests/recovery/test_stuck_node.py",
 )
-WITHOUT_UPGRADE_TESTS = [f"--ignore={path}" for path in UPGRADE_TESTS]
+ARM64_TESTS = "tests/arm64"
+# These need a second build, which only their own command makes.
+WITH_ONE_BUILD = [f"--ignore={path}" for path in (*UPGRADE_TESTS, ARM64_TESTS)]
 # The openCypher TCK is not part of this repository.
 TCK_FOLDER = Path(os.environ.get("OPENCYPHER_TCK", ROOT.parent / "shared/tck"))
 TCK_TESTS = "tests/graph_query/test_opencypher_tck.py"

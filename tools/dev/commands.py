@@ -55,7 +55,7 @@ def full_check(wanted: Sequence[str]) -> Tally:
 
 
 def _black_box_tests(marks: str) -> list[str]:
-    tests = ["tests", *catalog.WITHOUT_UPGRADE_TESTS, "--durations=30", "-m", marks]
+    tests = ["tests", *catalog.WITH_ONE_BUILD, "--durations=30", "-m", marks]
     if not catalog.TCK_FOLDER.is_dir():
         print(f"The openCypher TCK is not run: {catalog.TCK_FOLDER} does not exist. Set OPENCYPHER_TCK to its folder.")
         tests.append(f"--ignore={catalog.TCK_TESTS}")
@@ -119,7 +119,7 @@ def tsan(tests: Sequence[str]) -> Tally:
     reports = TSAN.path / "reports"
     shutil.rmtree(reports, ignore_errors=True)
     reports.mkdir()
-    chosen = [*(tests or tsan_tests.FOLDERS), *tsan_tests.DESELECTIONS, *catalog.WITHOUT_UPGRADE_TESTS]
+    chosen = [*(tests or tsan_tests.FOLDERS), *tsan_tests.DESELECTIONS, *catalog.WITH_ONE_BUILD]
     tally = run_suite(catalog.tsan_server_suite(reports, chosen), TSAN.path / "suites")
     texts = [file.read_text(errors="replace") for file in reports.iterdir()]
     if texts:

@@ -63,6 +63,8 @@ TEST_CASE("every instruction set of this CPU is there, the portable one last") {
   if (__builtin_cpu_supports("avx2") && __builtin_cpu_supports("fma")) CHECK(names.count("AVX2") == 1);
   if (__builtin_cpu_supports("avx512bw") && __builtin_cpu_supports("avx512vl")) CHECK(names.count("AVX3") == 1);
   if (__builtin_cpu_supports("avx512vnni")) CHECK(names.count("AVX3_VNNI") == 1);
+#elif defined(__aarch64__)
+  CHECK(std::string(sets.front()->name).starts_with("NEON"));
 #endif
 }
 

@@ -36,7 +36,7 @@ def coverage(tests: Sequence[str]) -> Tally:
         for counters in tree.path.rglob("*.gcda"):
             counters.unlink()
     tally = run_suites(native, logs, CORES)
-    chosen = [*(tests or scope.BLACK_BOX_TESTS), *catalog.WITHOUT_UPGRADE_TESTS]
+    chosen = [*(tests or scope.BLACK_BOX_TESTS), *catalog.WITH_ONE_BUILD]
     env = {"WAGGLE_BUILD_DIR": str(tree.path), "DUMP_COVERAGE": "1"}
     tally += run_suite(catalog.pytest_suite(chosen, catalog.LONG_RUN_WORKERS + 1, env), logs)
     areas = report.measure(tree.path, ROOT)

@@ -2,7 +2,6 @@
 
 import os
 import random
-import time
 
 import pytest
 
@@ -36,10 +35,7 @@ def write(node):
     client.ok("POST", "/collections/texts/points", {"points": texts})
     create = "CREATE (:Bee {name: 'Zoë', weight: -0.1, born: date('2020-02-29')})-[:VISITS {times: -3}]->(:Flower)"
     client.ok("POST", "/cypher", {"query": create})
-    deadline = time.monotonic() + 1200
-    while not segments(node):
-        assert time.monotonic() < deadline, "no segment was written"
-        time.sleep(0.5)
+    client.seal("points")  # a file that the manifest does not list yet would be written again
 
 
 def segments(node):

@@ -118,7 +118,8 @@ void add_dialect_options(CLI::App& command, reader_options& reader) {
 
 CLI::App* add_import_command(CLI::App& app, import_options& options) {
   auto* c = app.add_subcommand("import", "Load files, folders or standard input into a collection");
-  c->add_option("source", options.sources, "Files, folders or globs, or - for standard input")
+  // In capitals, because CLI11 2.4 refuses a positional with the name of an option.
+  c->add_option("SOURCE", options.sources, "Files, folders or globs, or - for standard input")
       ->required()
       ->type_name("FILE");
   c->add_option("--collection", options.collection, "Collection to import into")->required();

@@ -203,7 +203,12 @@ void clients::serve(member& by, const asked& q, std::uint64_t attempt, bool forw
     const auto reply = [this, q, attempt](result<write_outcome> outcome) {
       answer(q, attempt, [this, q, outcome = std::move(outcome)] { return take_outcome(*q, outcome); });
     };
-    if (!q->batch.empty()) return by.write_staged(*home, q->decoded, time_.number(), reply);
+    const auto finish = [&by, group = *home, who = q->who, reply](const result<write_outcome>& outcome) {
+      // A retry that went as one entry may repeat an attempt whose steps are still to come.
+      if (!outcome || !outcome->repeated || by.task_of(who) != task_kind::writing) return reply(outcome);
+      roll_forward(by.stager(group, who), who, collection_id{1}, [reply, outcome](const result<write_outcome>& last) { reply(last ? outcome : last); });
+    };
+    if (!q->batch.empty()) return write_in_stages(by.stager(*home, q->who), q->decoded, true, time_.number(), finish);
     propose what{q->decoded.owner, std::make_shared<std::string>(encode_entry(q->decoded)), q->value.has_value()};
     return by.part(*home).take(what, reply);
   }

@@ -74,7 +74,6 @@ class member final : private replica_world, private peer_network {
   /// False while its shard, loaded during a staged write, waits for the last step.
   bool shows(const tenant_id& who) const { return !hidden_.contains(who); }
   staging_host stager(group_id group, const tenant_id& who);
-  void write_staged(group_id group, log_entry entry, std::uint64_t attempt, write_answer done);
   std::optional<task_kind> task_of(const tenant_id& who) const;
   /// If it leads: ends what another node may have left.
   void finish_staged_write(group_id group, const tenant_id& who);

@@ -1,6 +1,5 @@
 // A member's part in staged writes, as in actors/data/collection_state.
 #include "member.hpp"
-#include "storage/log/entry_codec.hpp"
 
 namespace waggle::sim {
 
@@ -20,17 +19,6 @@ staging_host member::stager(group_id group, const tenant_id& who) {
   };
   const auto wait = [this](std::chrono::milliseconds pause, call done) { after(pause, std::move(done)); };
   return {*kv_, clock_, propose_entry, run_work, wait, {static_cast<std::uint64_t>(time_.between(1, 2)), 1U << 20, 0}};
-}
-
-void member::write_staged(group_id group, log_entry entry, std::uint64_t attempt, write_answer done) {
-  const auto who = entry.owner;
-  const auto finish = [this, group, who, done = std::move(done)](const result<write_outcome>& outcome) {
-    // A retry that went as one entry may repeat an attempt whose steps are still to come.
-    if (!outcome || !outcome->repeated || task_of(who) != task_kind::writing) return done(outcome);
-    roll_forward(stager(group, who), who, collection_id{1},
-                 [done, outcome](const result<write_outcome>& last) { done(last ? outcome : last); });
-  };
-  write_in_stages(stager(group, who), std::move(entry), true, attempt, finish);
 }
 
 std::optional<task_kind> member::task_of(const tenant_id& who) const {

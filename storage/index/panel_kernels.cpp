@@ -61,6 +61,7 @@ HWY_INLINE void sum_block(const panel_kernels::tile& of, std::size_t query, std:
   std::array<const float*, Vectors> columns{};
   std::array<std::array<float_vector, queries_at_once>, Vectors> sums{};
   WAGGLE_EACH_ROW(v, Vectors) {
+    WAGGLE_EACH_ROW(q, queries_at_once) sums[v][q] = hn::Zero(d);  // NEON's vectors are not zeroed by {}
     const auto first = row + (v * vector_floats);
     columns[v] = of.panel + (first / strip_rows * strip_rows * dimension) + (first % strip_rows);
   }

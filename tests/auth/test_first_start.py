@@ -93,7 +93,13 @@ def test_a_first_password_that_may_not_be_used_stops_the_start(make_world):
     assert ended.returncode == 1 and "at least 10 characters" in ended.stderr
 
 
-@pytest.mark.parametrize("spoil, told", [(lambda path: path.chmod(0o640), "chmod 600"),
+def link_to_a_shared_file(path):
+    shared = path.rename(path.parent.parent.parent / "shared.key")
+    shared.chmod(0o640)
+    path.symlink_to(shared)
+
+
+@pytest.mark.parametrize("spoil, told", [(link_to_a_shared_file, "chmod 600"),
                                          (lambda path: path.write_text("short\n"), "too short")])
 def test_a_secret_that_others_read_or_that_is_too_short_stops_the_start(make_world, spoil, told):
     world = make_world().start()

@@ -3,6 +3,7 @@
 import json
 import os
 import signal
+import time
 
 import pytest
 
@@ -29,6 +30,10 @@ class Reader(Terminal):
     def embedder(self, what):
         return int((self.directory / ".waggle" / f"embedder.{what}").read_text())
 
+    def count(self):
+        self.client.close()
+        return self.client.ok("GET", "/collections/dictionary")["vector_count"]
+
     def search(self, query, collection="dictionary", **more):
         self.client.close()
         return self.client.post(f"/collections/{collection}/search/text", {"query": query, "limit": 5, **more})
@@ -54,14 +59,44 @@ def reader(tmp_path_factory):
     reader = Reader(directory)
     try:
         reader.first_output = reader.run("./waggle up --semantic")
+        reader.count_at_first = reader.count()
         yield reader
     finally:
         reader.client.close()
         reader.run("./waggle down")
 
 
+def follow_the_examples(reader):
+    found = [
+        each for page in ("README.md", "docs/quickstart.md") for each in examples(page) if needs_the_model(each[0])
+    ]
+    assert found
+    rerank = block("embedder", "/v1/rerank")
+    found.append((rerank.text.replace("15020", str(reader.embedder("port"))), json.loads(rerank.output)))
+    for commands, shown in found:
+        output = reader.run(commands)
+        assert shown is None or abridges(shown, json.loads(output)), f"{commands}\n{output}"
+
+
+def test_the_examples_work_while_the_sample_is_embedded(reader):
+    assert reader.count_at_first < 18596
+    follow_the_examples(reader)
+
+
+def test_down_interrupts_the_embedding_and_up_continues_it(reader):
+    marker = reader.directory / "data" / "dictionary-loading"
+    pid = int((reader.directory / ".waggle" / "dictionary.pid").read_text())
+    assert "stopped embedding the sample" in reader.run("./waggle down")
+    assert has_ended(pid) and marker.exists()
+    assert "embedding 18596" in reader.run("./waggle up --semantic")
+    deadline = time.monotonic() + reader.seconds_max
+    while marker.exists() and time.monotonic() < deadline:
+        time.sleep(1)
+    assert not marker.exists(), (reader.directory / ".waggle" / "dictionary.log").read_text()
+
+
 def test_the_sample_is_searched_by_meaning(reader):
-    assert reader.client.ok("GET", "/collections/dictionary")["vector_count"] == 18596
+    assert reader.count() == 18596
     assert "honeybee" in reader.words("insect that makes honey")
     assert "pediatrician" in reader.words("doctor who treats kids")
     assert "honeybee, Apis mellifera:" in reader.first_output and "pediatrician" in reader.first_output
@@ -73,15 +108,7 @@ def test_the_reranker_puts_them_first(reader):
 
 
 def test_the_examples_of_the_manual(reader):
-    found = [
-        each for page in ("README.md", "docs/quickstart.md") for each in examples(page) if needs_the_model(each[0])
-    ]
-    assert found
-    rerank = block("embedder", "/v1/rerank")
-    found.append((rerank.text.replace("15020", str(reader.embedder("port"))), json.loads(rerank.output)))
-    for commands, shown in found:
-        output = reader.run(commands)
-        assert shown is None or abridges(shown, json.loads(output)), f"{commands}\n{output}"
+    follow_the_examples(reader)
 
 
 def test_up_restarts_an_embedder_that_has_died(reader):

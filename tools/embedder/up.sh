@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The part of `./waggle up --semantic` and `./waggle down` that concerns the embedder, the extractor and the sample.
+# The part of `./waggle up --semantic` and `./waggle down` that concerns the embedder and the extractor.
 # ./waggle sources this file, and provides RUN_DIR and the functions that it calls.
 
 # The pid of the embedder that `up` started, if it is still that program.
@@ -106,44 +106,4 @@ stop_embedder() {
     say "stopped the embedder (pid $pid)"
   fi
   rm -f "$RUN_DIR"/embedder.{pid,port}
-}
-
-# load_dictionary URL DATA_DIR: a collection of that name is the user's, unless the marker says that our load broke off.
-# Returns non-zero when it failed (`set -e` does not reach in here).
-load_dictionary() {
-  local url=$1 marker=$2/dictionary-loading file=$RUN_DIR/sample/dictionary.jsonl resume=(--resume)
-  if ! ctl "$url" collections show dictionary >/dev/null 2>&1; then
-    resume=()
-    : >"$marker" || return 1
-    curl -sS --fail -o /dev/null "$url/collections" \
-      --json '{"name": "dictionary", "dimension": 384, "embedding_provider": "minilm"}' || return 1
-  fi
-  [[ -e $marker ]] || return 0
-  mkdir -p "$RUN_DIR/sample"
-  if [[ ! -s $file ]]; then
-    /usr/bin/python3 tools/sample/wordnet.py --pos noun --lexfile noun.animal --lexfile noun.person --headwords \
-      >"$file.new" && mv "$file.new" "$file" || return 1
-  fi
-  say "embedding $(wc -l <"$file") entries into 'dictionary'; this takes a few minutes"
-  # A request has to be embedded within its deadline on a slow machine, too.
-  ctl "$url" import "$file" --collection dictionary --batch 128 "${resume[@]}" && rm -f "$marker"
-}
-
-# show_search URL MEMBERS: the request, and the text of each result.
-show_search() {
-  local url=$1/collections/dictionary/query body="{$2, \"limit\": 5}"
-  say "" "curl -s $url --json '$body'"
-  curl -s "$url" --json "$body" | /usr/bin/python3 -c '
-import json, sys
-answer = json.load(sys.stdin)
-for hit in answer.get("results", []):
-    print("  %.3f  %.110s" % (hit["score"], (hit.get("payload") or {}).get("content", hit["id"])))
-if "results" not in answer:
-    print(" ", json.dumps(answer))'
-}
-
-show_semantic_searches() {
-  show_search "$1" '"text": "insect that makes honey", "mode": "semantic"'
-  show_search "$1" '"text": "doctor who treats kids", "mode": "semantic"'
-  show_search "$1" '"text": "insect that makes honey", "mode": "semantic", "rerank": true'
 }

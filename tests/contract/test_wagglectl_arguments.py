@@ -1,4 +1,4 @@
-"""wagglectl takes node names, durations and half-precision arrays."""
+"""wagglectl takes node names, durations, metrics and half-precision arrays."""
 
 import http.server
 import json
@@ -119,3 +119,15 @@ def test_every_float16_is_imported_exactly(make_node, tmp_path):
     assert (done.returncode, len(points)) == (1, 1), done.stderr
     as_float32 = struct.Struct(f"<{len(finite)}f")
     assert list(as_float32.unpack(as_float32.pack(*points[0]["vector"]))) == finite
+
+
+def test_the_manhattan_metric(make_node, tmp_path):
+    node = make_node().start()
+    file = tmp_path / "points.jsonl"
+    file.write_text('{"id": "diagonal", "vector": [2, 2]}\n{"id": "straight", "vector": [3, 0]}\n')
+    assert wagglectl(node.port, "collections", "create", "a", "--dimension=2", "--metric=manhattan").returncode == 0
+    for name, *options in (["a"], ["b", "--create", "--metric=manhattan"]):
+        done = wagglectl(node.port, "import", file, "--collection", name, *options)
+        assert done.returncode == 0, done.stderr
+        hits = node.client().ok("POST", f"/collections/{name}/query", {"vector": [0, 0]})["results"]
+        assert [(hit["id"], hit["score"]) for hit in hits] == [("straight", 0.25), ("diagonal", pytest.approx(0.2))]

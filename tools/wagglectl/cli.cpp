@@ -187,7 +187,7 @@ struct command_line {
     create_command->add_option("--dimension", create.dimension, "Vector dimension (default: the embedding provider's, or 512)")
         ->check(CLI::Range(1, static_cast<int>(limits::dimension_max)));
     create_command->add_option("--metric", create.metric, "Distance metric (default cosine)")
-        ->check(CLI::IsMember({"cosine", "euclidean", "dot"}));
+        ->check(CLI::IsMember({"cosine", "euclidean", "dot", "manhattan"}));
     create_command->add_option("--description", create.description, "Description of the collection");
     create_command->add_option("--embedding-provider", create.embedding_provider, "Provider that embeds its texts, or none: keyword search only, or with --dimension your own vectors (default: the node's)");
     create_command->add_option("--language", create.language, "Language of its texts (default english)");

@@ -132,7 +132,7 @@ CLI::App* add_import_command(CLI::App& app, import_options& options) {
                 "Required vector dimension (default: the collection's, or the first vector's)")
       ->check(CLI::Range(1, static_cast<int>(limits::dimension_max)));
   c->add_option("--metric", options.metric, "Distance metric for --create (default: the source's, or cosine)")
-      ->check(CLI::IsMember({"cosine", "euclidean", "dot"}));
+      ->check(CLI::IsMember({"cosine", "euclidean", "dot", "manhattan"}));
   c->add_option("--embedding-provider", options.embedding_provider,
                 "Provider that embeds the texts, or none to embed nothing, for --create (default: the node's)");
   c->add_option("--language", options.language, "Language of the texts, for --create (default english)");

@@ -19,6 +19,10 @@ add_global_arguments('-fstack-protector-strong', '-Wformat', '-Werror=format-sec
 if get_option('optimization') != '0' and get_option('b_sanitize') == 'none'
   add_global_arguments('-D_FORTIFY_SOURCE=2', language: 'cpp')
 endif
+if meson.version().version_compare('>=1.4') and not get_option('fuzzers')
+  # Meson turns libstdc++'s assertions on with ours. CAF trips one whenever it spawns an actor without arguments.
+  add_global_arguments('-U_GLIBCXX_ASSERTIONS', language: 'cpp')
+endif
 add_project_link_arguments('-Wl,-z,relro', '-Wl,-z,now', language: 'cpp')
 if host_machine.cpu_family() != 'x86_64'
   # As on x86-64, so that replicas compute and store the same bytes on every architecture.
@@ -40,6 +44,8 @@ endif
 use_pch = cpp.get_id() == 'gcc' and get_option('b_pch')
 if use_pch
   add_project_arguments('-fpch-deps', language: 'cpp')
+  # Later releases of GCC turn these on at -O2, and refuse a precompiled header to `cold_code` if it lacks them.
+  add_project_arguments(cpp.get_supported_arguments('-munroll-only-small-loops', '-mearly-ra=all'), language: 'cpp')
 endif
 # For code that no search and no write waits for: a quarter less compile time.
 cold_code = get_option('optimization') in ['2', '3'] ? ['optimization=1'] : []

@@ -133,7 +133,7 @@ class Embedded:
 def right_rows(scores: Any) -> set[int]:
     """The K best, and those that tie with the last of them."""
     least = numpy.partition(scores, -K)[-K]
-    return set(numpy.flatnonzero((scores > 0) & (scores >= least * (1 - 1e-6))).tolist())
+    return set(map(int, numpy.flatnonzero((scores > 0) & (scores >= least * (1 - 1e-6)))))
 
 
 def tuned(engine: Any, truth: list[set[int]], efs: tuple[int | None, ...]) -> tuple[int | None, float, list[Any]]:

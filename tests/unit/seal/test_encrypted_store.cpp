@@ -202,7 +202,7 @@ TEST_CASE("encrypted store that tenants share: a tenant's values need its own ke
   guarded_dir world;
   world.guard();
   const auto open = [](const fs::path& data_dir) { return kv_store::open({.directory = data_dir / "_node" / "kv"}); };
-  auto kv = std::move(open(world.dir.path()).value());
+  auto kv = open(world.dir.path()).value();
   CHECK(kv->has_tenant_keys());
   fill(*kv);
   check_filled(*kv);
@@ -255,7 +255,7 @@ TEST_CASE("encrypted store that tenants share: a tenant's values need its own ke
 TEST_CASE("encrypted store that tenants share: keys of who has nothing go") {
   guarded_dir world;
   world.guard();
-  const auto kv = std::move(kv_store::open({.directory = world.dir.path() / "_node" / "kv"}).value());
+  const auto kv = kv_store::open({.directory = world.dir.path() / "_node" / "kv"}).value();
   fill(*kv);
   kv_batch batch;
   batch.erase_range(kv_family::points, key_of(""), key_of("\xff"));
@@ -269,7 +269,7 @@ TEST_CASE("encrypted store that tenants share: keys of who has nothing go") {
 TEST_CASE("encrypted store that tenants share: nobody writes while an erased tenant's key can't be destroyed") {
   guarded_dir world;
   world.guard();
-  const auto kv = std::move(kv_store::open({.directory = world.dir.path() / "_node" / "kv"}).value());
+  const auto kv = kv_store::open({.directory = world.dir.path() / "_node" / "kv"}).value();
   fill(*kv);
   auto in_the_way = key_ring::file_in(world.tenants());
   in_the_way += ".new";

@@ -13,7 +13,7 @@ graph_data faiss_hnsw_graph(const vector_block& block, const hnsw_params& params
   faiss::IndexHNSWFlat index(static_cast<int>(block.dimension), static_cast<int>(params.m));
   auto& built = index.hnsw;
   built.efConstruction = static_cast<int>(params.ef_construction);
-  index.add(static_cast<faiss::Index::idx_t>(block.count), block.data);
+  index.add(static_cast<std::int64_t>(block.count), block.data);
   const auto stride = graph_view::stride_for(params.m);
   aligned_array<std::uint32_t> level0(block.count * stride, no_row), offsets(1, 0), upper;
   for (std::size_t row = 0; row < block.count; ++row) {
@@ -29,7 +29,7 @@ graph_data faiss_nsg_graph(const vector_block& block, const hnsw_params& params)
   omp_set_num_threads(1);
   faiss::IndexNSGFlat index(static_cast<int>(block.dimension), static_cast<int>(2 * params.m));
   index.build_type = 0;  // from the exact nearest neighbours
-  index.add(static_cast<faiss::Index::idx_t>(block.count), block.data);
+  index.add(static_cast<std::int64_t>(block.count), block.data);
   const auto stride = graph_view::stride_for(params.m);
   aligned_array<std::uint32_t> level0(block.count * stride, no_row);
   for (std::size_t row = 0; row < block.count; ++row) std::copy_n(&index.nsg.final_graph->at(static_cast<int>(row), 0), 2 * params.m, &level0[row * stride]);

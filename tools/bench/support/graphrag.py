@@ -113,7 +113,7 @@ class GraphRag:
         costs: Costs = {server: [] for server in self.servers}
         for number in range(ROUNDS + 1):
             queries = self.corpus.draw(count if number else 3 * count)
-            nearest = [set(np.argpartition(-row, K)[:K].tolist()) for row in queries @ self.corpus.vectors.T]
+            nearest = [set(map(int, np.argpartition(-row, K)[:K])) for row in queries @ self.corpus.vectors.T]
             for server in self.servers:
                 cost, answers = server.run(SEARCH, [{"vector": packed(query)} for query in queries], SEARCHERS)
                 if any(found != self.corpus.two_hops(chunk) for rows in answers for chunk, found in rows):

@@ -58,7 +58,8 @@ class SocialGraph:
         pairs = pairs[pairs[:, 0] != pairs[:, 1]]
         first = numpy.unique(pairs.min(axis=1) * count + pairs.max(axis=1), return_index=True)[1]
         pairs = pairs[numpy.sort(first)[:relationships]]
-        self.relationships: Rows = numpy.column_stack([pairs, drawing.randint(*YEARS, len(pairs))]).tolist()
+        dated: Any = numpy.column_stack([pairs, drawing.randint(*YEARS, len(pairs))])
+        self.relationships: Rows = dated.tolist()
         self.largest_degree = int(numpy.bincount(pairs.ravel()).max())
 
     def write_csv(self, directory: Path) -> tuple[Path, Path]:

@@ -112,7 +112,7 @@ class Model:
         return {
             **{key: keyword(key, int(self.values[key][point])) for key in ("document", "group")},
             "date": int(self.values["date"][point]),
-            "content": ". ".join([self.corpus.texts[part] for part in self.parts[:, point].tolist()]),
+            "content": ". ".join([self.corpus.texts[part] for part in map(int, self.parts[:, point])]),
             **({"reviewed": True} if self.reviewed else {}),
         }
 
@@ -123,7 +123,7 @@ class Model:
 
     def _batches(self, size: int) -> Iterator[tuple[int | None, list[int]]]:
         for tenant in self.owners():
-            ids = numpy.flatnonzero(self.visible(tenant)).tolist()
+            ids = list(map(int, numpy.flatnonzero(self.visible(tenant))))
             yield from ((tenant, ids[first : first + size]) for first in range(0, len(ids), size))
 
     def imports(self) -> Iterator[Write]:

@@ -39,7 +39,7 @@ def check_count(expected: int, answer: int) -> float:
 
 
 def check_facet(groups: Any, limit: int, answer: list[tuple[str, int]]) -> float:
-    counts = {keyword("group", n): count for n, count in enumerate(numpy.bincount(groups).tolist()) if count}
+    counts = {keyword("group", n): count for n, count in enumerate(map(int, numpy.bincount(groups))) if count}
     require(len(dict(answer)) == len(answer) and set(answer) <= counts.items(), "a wrong count of a value")
     require([n for _, n in answer] == sorted(counts.values(), reverse=True)[:limit], "not the most frequent values")
     return 1.0

@@ -276,7 +276,7 @@ class Column:
         shape, size = array.type.shape, math.prod(array.type.shape)
         order = np.arange(size).reshape(shape).transpose(array.type.permutation or range(len(shape)))
         template = json.dumps(np.zeros(order.shape, int).tolist(), separators=(",", ":")).replace("0", "%s")
-        items, places = self.texts(array.storage.flatten()), order.ravel().tolist()
+        items, places = self.texts(array.storage.flatten()), list(map(int, order.ravel()))
         texts, start = [], 0
         for valid in array.is_valid().to_pylist():
             texts.append(template % tuple(items[start + place] for place in places) if valid else "null")

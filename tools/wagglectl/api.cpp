@@ -32,14 +32,14 @@ command_failure failure_of(const http_response& response) {
   }
 }
 
-outcome<json_value> node_api::get(const std::string& target) {
+outcome<json_value> node_api::get(const std::string& target) & {
   http_request request;
   request.target = target;
   request.repeatable = true;
   return call(request);
 }
 
-outcome<json_value> node_api::post(const std::string& target, std::string body) {
+outcome<json_value> node_api::post(const std::string& target, std::string body) & {
   http_request request;
   request.method = "POST";
   request.target = target;
@@ -47,7 +47,7 @@ outcome<json_value> node_api::post(const std::string& target, std::string body) 
   return call(request);
 }
 
-outcome<json_value> node_api::put(const std::string& target, std::string body) {
+outcome<json_value> node_api::put(const std::string& target, std::string body) & {
   http_request request;
   request.method = "PUT";
   request.target = target;
@@ -55,7 +55,7 @@ outcome<json_value> node_api::put(const std::string& target, std::string body) {
   return call(request);
 }
 
-outcome<json_value> node_api::del(const std::string& target) {
+outcome<json_value> node_api::del(const std::string& target) & {
   http_request request;
   request.method = "DELETE";
   request.target = target;

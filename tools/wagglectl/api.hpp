@@ -17,11 +17,11 @@ class node_api {
  public:
   explicit node_api(http_client client) : client_(std::move(client)) {}
 
-  /// A 2xx answer's JSON. It is valid until the next call.
-  outcome<json_value> get(const std::string& target);
-  outcome<json_value> post(const std::string& target, std::string body);
-  outcome<json_value> put(const std::string& target, std::string body);
-  outcome<json_value> del(const std::string& target);
+  /// A 2xx answer's JSON. It is valid until the next call, and lives in this object, which is therefore no temporary.
+  outcome<json_value> get(const std::string& target) &;
+  outcome<json_value> post(const std::string& target, std::string body) &;
+  outcome<json_value> put(const std::string& target, std::string body) &;
+  outcome<json_value> del(const std::string& target) &;
   /// Any status.
   outcome<http_response> raw(const http_request& request) { return client_.send(request); }
   const endpoint& where() const { return client_.where(); }

@@ -238,7 +238,8 @@ outcome<exit_code> backup_commands::verify(command_context& context) const {
 
 outcome<exit_code> backup_commands::download(command_context& context) const {
   // A file that is there stays when the backup is not.
-  if (const auto root = context.api().get(target("/" + encode_segment(id_))); !root) return root.error();
+  auto api = context.api();
+  if (const auto root = api.get(target("/" + encode_segment(id_))); !root) return root.error();
   std::ofstream out(file_, std::ios::binary | std::ios::trunc);
   const auto size = download_backup(context, user_, id_, out);
   if (!size) return size.error();

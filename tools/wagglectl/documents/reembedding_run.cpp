@@ -148,7 +148,8 @@ class reembedding_run {
   bool has_replacement(exit_code code) const {
     if (has_begun_ || code == exit_code::unreachable) return true;
     if (code == exit_code::conflict || code == exit_code::auth) return false;
-    const auto found = context_.api().get("/collections/" + encode_segment(replacement_));
+    auto api = context_.api();
+    const auto found = api.get("/collections/" + encode_segment(replacement_));
     return found ? text_of((*found)["embedding_provider"]) == provider_ : found.error().code != exit_code::not_found;
   }
 

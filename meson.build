@@ -77,8 +77,6 @@ boost_dep = declare_dependency(
 caf_dep = declare_dependency(dependencies: [cpp.find_library('caf_core'), threads_dep])
 rocksdb_dep = dependency('rocksdb')
 lz4_dep = dependency('liblz4')
-# The node's malloc. A sanitizer brings its own.
-mimalloc_dep = get_option('b_sanitize') == 'none' ? cpp.find_library('mimalloc') : declare_dependency()
 roaring_dep = cpp.find_library('roaring')
 zlib_dep = dependency('zlib')
 zstd_dep = dependency('libzstd')

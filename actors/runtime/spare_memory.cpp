@@ -18,11 +18,7 @@ void give_back_spare_memory() {
 void keep_freed_pages(bool keep) {
   keep = keep && std::chrono::steady_clock::now() >= keeping_resumes.load();
   const auto delay = keep ? std::chrono::milliseconds(spare_memory_kept).count() : 0;
-#if MI_MALLOC_VERSION >= 212
-  if (mi_option_set) mi_option_set(mi_option_purge_delay, delay);
-#else
   if (mi_option_set) mi_option_set(mi_option_decommit_delay, delay);
-#endif
 }
 
 void pause_keeping_pages() {

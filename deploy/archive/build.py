@@ -98,10 +98,11 @@ def install_licences(tree: Path, build: Path, packages: set[str]) -> None:
     folder = tree / "licenses"
     shutil.copytree("/usr/share/common-licenses", folder / "common-licenses")
     others = []
-    for source in build.glob("tools/precompiled/craft/raft-*"):
-        packages = packages - {"libraft-dev"}
-        shutil.copy(source / "LICENSE", folder / "raft.copyright")
-        others.append(f"raft\traft {source.name.removeprefix('raft-')}\n")
+    for licence in build.glob("tools/precompiled/*/*-[0-9]*/LICENSE"):  # built from a pinned source package
+        name, _, version = licence.parent.name.partition("-")
+        packages = packages - {f"lib{name}-dev"}
+        shutil.copy(licence, folder / f"{name}.copyright")
+        others.append(f"{name}\t{name} {version}\n")
     for package in packages:
         shutil.copy(f"/usr/share/doc/{package}/copyright", folder / f"{package}.copyright")
     columns = "--showformat=${Package}\t${source:Package} ${source:Version}\n"

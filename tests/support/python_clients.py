@@ -37,6 +37,7 @@ def qdrant_client():
     directory = str(installed("qdrant-client"))
     if directory not in sys.path:
         sys.path.insert(0, directory)
+        sys.modules.pop("typing_extensions", None)  # pytest may have loaded the system's, which is too old.
     import qdrant_client as module
 
     return module

@@ -1,4 +1,4 @@
-"""Downloads the upstream archive of a Debian source package, from the mirror that this machine's apt uses."""
+"""Downloads and unpacks the upstream archive of a Debian source package, from the mirror that this machine's apt uses."""
 
 import hashlib
 import os
@@ -11,9 +11,9 @@ from tools.dev.process import CommandError
 CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "waggle/sources"
 
 
-def fetch(package: str, version: str, sha256: str) -> Path:
+def fetch(package: str, version: str, sha256: str, compression: str = "gz") -> Path:
     """The archive in the cache, with that checksum. A machine without a mirror can be given the file there."""
-    archive = CACHE / f"{package}_{version}.orig.tar.gz"
+    archive = CACHE / f"{package}_{version}.orig.tar.{compression}"
     if archive.is_file() and hashlib.sha256(archive.read_bytes()).hexdigest() == sha256:
         return archive
     CACHE.mkdir(parents=True, exist_ok=True)
@@ -29,6 +29,16 @@ def fetch(package: str, version: str, sha256: str) -> Path:
             errors.append(done.stderr.strip())
     cause = "\n".join(errors) or "apt has no package list of Debian; run apt-get update."
     raise CommandError(f"cannot download {in_pool} from a Debian mirror:\n{cause}\nOr put the file into {CACHE}.")
+
+
+def unpack(archive: Path, folder: Path) -> None:
+    folder.mkdir(parents=True, exist_ok=True)
+    subprocess.run(["tar", "-xf", archive, "-C", folder, "--strip-components=1", "--no-same-owner"], check=True)
+
+
+def write_if_changed(path: Path, text: str) -> None:
+    if not path.exists() or path.read_text() != text:
+        path.write_text(text)
 
 
 def _mirrors() -> list[str]:

@@ -25,3 +25,4 @@ hot_unit = {'command': unity_command}
 hot_args = cpp.get_id() == 'gcc' ? ['--param=inline-unit-growth=200'] : []
 
 subdir('craft')
+subdir('mimalloc')

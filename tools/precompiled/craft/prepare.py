@@ -1,7 +1,6 @@
 #!/usr/bin/python3
 """Unpacks the pinned C-raft beside the given file, and writes that file: the library's core as one translation unit."""
 
-import subprocess
 import sys
 from pathlib import Path
 
@@ -15,21 +14,14 @@ SHA256 = {"0.22.1": "7e45b6f24f3671c9bfd5b146814493f87cb2e560712bd469c1f5969a4b9
 UNUSED = ("uv", "compress", "fixture", "legacy", "log", "snapshot", "syscall")
 
 
-def write_if_changed(path: Path, text: str) -> None:
-    if not path.exists() or path.read_text() != text:
-        path.write_text(text)
-
-
 def prepare(version: str, unit: Path) -> None:
     source = unit.parent / f"raft-{version}"
-    archive = debian_source.fetch("raft", version, SHA256[version])
-    source.mkdir(parents=True, exist_ok=True)
-    subprocess.run(["tar", "-xf", archive, "-C", source, "--strip-components=1", "--no-same-owner"], check=True)
+    debian_source.unpack(debian_source.fetch("raft", version, SHA256[version]), source)
     header = (source / "include/raft.h.in").read_text().replace("@enable_v0@", "no")
-    write_if_changed(source / "include/raft.h", header)
-    write_if_changed(unit.with_name("raft.h"), f'#include "{source.name}/include/raft.h"\n')
+    debian_source.write_if_changed(source / "include/raft.h", header)
+    debian_source.write_if_changed(unit.with_name("raft.h"), f'#include "{source.name}/include/raft.h"\n')
     files = sorted(path.name for path in source.glob("src/*.c") if not path.name.startswith(UNUSED))
-    write_if_changed(unit, "".join(f'#include "{source.name}/src/{name}"\n' for name in files))
+    debian_source.write_if_changed(unit, "".join(f'#include "{source.name}/src/{name}"\n' for name in files))
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-"""Downloads and unpacks the upstream archive of a Debian source package, from the mirror that this machine's apt uses."""
+"""Fetches the upstream archive of a Debian source package, from the mirror that this machine's apt uses."""
 
 import hashlib
 import os

@@ -9,8 +9,8 @@
 namespace waggle::rest {
 namespace {
 
-write_settings settings_for(handler_context& c, write_form form) {
-  const bool creates = form != write_form::points || c.http().parameter("create") != "false";
+write_settings settings_for(handler_context& c) {
+  const bool creates = c.http().parameter("create") != "false";
   return {c.config.limits.batch_items_max, c.config.limits.payload_bytes_max, {}, creates};
 }
 
@@ -24,7 +24,7 @@ bool needs_provider_chunking(const handler_context& c, write_form form, const js
 /// A failure to find the provider shows later, in the write.
 ops::reply<ops::write_request> decode_write(handler_context& c, write_form form, const std::string& collection,
                                             json_members body) {
-  auto settings = settings_for(c, form);
+  auto settings = settings_for(c);
   if (needs_provider_chunking(c, form, body)) {
     const auto config = co_await ops::embedding_config(c, collection);
     if (const auto size = config ? c.db.providers().chunk_size(config->embedding_provider) : 0; size != 0) {
@@ -71,7 +71,7 @@ ops::reply<finished_write> write_body(handler_context& c, write_form form, const
     auto name = collection != nullptr ? result<std::string>(*collection) : collection_of(c, body->root());
     if (!name) return name.error();
     finished.collection = std::move(*name);
-    if (!needs_provider_chunking(c, form, body->root())) return read_write(form, body->root(), settings_for(c, form));
+    if (!needs_provider_chunking(c, form, body->root())) return read_write(form, body->root(), settings_for(c));
     undecoded = std::move(*body);
     return ops::write_request();
   });

@@ -181,11 +181,11 @@ constexpr route_schema schemas[] = {
      "{target_encoding: \"sq8\" | \"pq\" | \"binary\" | \"fp32\"}", ""},
     {"POST /collections/{name}/ttl", "{collection: string, ttl_secs: integer | null, status: string}", "{ttl_secs: integer | null}", ""},
     // insert
-    {"POST /insert", "{message: string, vectors_created: integer, vector_ids: [string], collection: string, chunked: boolean}", one_text, ""},
-    {"POST /insert_texts", "Batch", text_batch, ""},
-    {"POST /batch_insert", "Batch", text_batch, ""},
-    {"POST /insert_vectors", "Batch", vector_batch_request, ""},
-    {"POST /collections/{name}/vectors", "Batch", "{vectors|points: [NewVector], config?: BatchOptions}", ""},
+    {"POST /insert", "{message: string, vectors_created: integer, vector_ids: [string], collection: string, chunked: boolean}", one_text, "create?: boolean"},
+    {"POST /insert_texts", "Batch", text_batch, "create?: boolean"},
+    {"POST /batch_insert", "Batch", text_batch, "create?: boolean"},
+    {"POST /insert_vectors", "Batch", vector_batch_request, "create?: boolean"},
+    {"POST /collections/{name}/vectors", "Batch", "{vectors|points: [NewVector], config?: BatchOptions}", "create?: boolean"},
     {"POST /collections/{name}/points", "Upserted", "Upsert", "create?: boolean"},
     {"PUT /collections/{name}/points", "Upserted", "Upsert", "create?: boolean"},
     // vectors

@@ -15,6 +15,7 @@ import numpy
 import pytest
 
 from importing import TEXTS, VECTORS, jsonl
+from scripted_http import eventually
 
 LINES = [jsonl({"id": id_, "text": TEXTS[id_], "vector": vector}).encode() for id_, vector in VECTORS.items()]
 
@@ -201,3 +202,17 @@ def test_memory_does_not_grow_with_the_file(importer, name):
         return int(said.split()[-1])
 
     assert peak_kib(80) < peak_kib(16) + 16 * 1024
+
+
+@pytest.mark.parametrize("member", [{"text": "honey"}, {"vector": [1, 2]}])
+def test_a_collection_that_is_deleted_meanwhile_stays_deleted(importer, member):
+    records = [jsonl({"id": f"r{n}", "filler": "x" * 1000} | member).encode() for n in range(6000)]
+    command = importer.command("-", "--format", "jsonl", "--batch", "100", "--connections", "1")
+    with subprocess.Popen(command, stdin=subprocess.PIPE, stderr=subprocess.PIPE) as running:
+        running.stdin.write(b"".join(records[:5000]))
+        running.stdin.flush()
+        eventually(lambda: (importer.facts() or {}).get("vector_count"))
+        importer.client.ok("DELETE", f"/collections/{importer.collection}")
+        said = running.communicate(b"".join(records[5000:]))[1].decode()
+    assert running.returncode != 0 and "not found" in said, said
+    assert importer.facts() is None

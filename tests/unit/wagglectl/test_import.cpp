@@ -35,7 +35,7 @@ struct store {
     if (!applied.insert(r.headers.at("x-waggle-request-id")).second) ++repeats;
     std::string results;
     std::uint64_t taken = 0, failed = 0, index = 0;
-    for (const auto item : (*root)[r.target == "/insert_texts" ? "texts" : "vectors"].as_array()) {
+    for (const auto item : (*root)[r.target.starts_with("/insert_texts") ? "texts" : "vectors"].as_array()) {
       const json_value value(item);
       const std::string id(value["id"].as_string());
       if (!results.empty()) results += ',';

@@ -67,6 +67,7 @@ outcome<batch_result> batch_sender::send(const import_batch& batch) {
   http_request request;
   request.method = "POST";
   request.target = batch.what == import_batch::kind::vectors ? "/insert_vectors" : "/insert_texts";
+  request.target += "?create=false";  // a collection that is deleted meanwhile must not return with default settings
   request.body = batch.body;
   request.headers.emplace_back("X-Waggle-Request-Id", batch.request_id);
   request.repeatable = true;

@@ -130,3 +130,12 @@ def test_down_stops_the_embedder_and_the_sample_stays(reader):
         reader.run("./waggle up --semantic")
     assert "embedding 18596" not in reader.run("./waggle down; ./waggle up --semantic")
     assert "pediatrician" in reader.words("doctor who treats kids")
+
+
+def test_up_says_what_keeps_the_dictionary_from_answering(reader):
+    assert "without its model" in reader.run("./waggle down; ./waggle up")
+    reader.client.close()
+    reader.client.ok("DELETE", "/collections/dictionary")
+    reader.client.ok("POST", "/collections/dictionary/points", {"points": [{"id": "own", "text": "honey"}]})
+    assert "does not use the model" in reader.run("./waggle down; ./waggle up --semantic")
+    assert reader.count() == 1

@@ -239,6 +239,8 @@ def test_without_its_packages_it_names_the_command_and_installs_nothing(tmp_path
     status, output, errors = launch(tmp_path, "--serve", EXTRACTOR_VENV=str(tmp_path / "new/venv"))
     assert (status, output, errors.count("\n")) == (69, "", 1)
     assert errors.endswith("run: waggle-extract --install\n")
+    status, output, errors = launch(tmp_path, "--help", EXTRACTOR_VENV=str(tmp_path / "new/venv"))
+    assert (status, errors) == (0, "") and "waggle-extract --install" in output
     assert not list(tmp_path.iterdir())
 
 

@@ -69,7 +69,7 @@ start_embedder() {
   if embedder_pid >/dev/null; then return 0; fi
   tools/embedder/waggle-embedder --install >/dev/null
   mkdir -p "$RUN_DIR"
-  say "starting the embedder; its first start downloads 180 MB of models"
+  if [[ -e $log ]]; then say "starting the embedder"; else say "starting the embedder; its first start downloads 180 MB of models"; fi
   : >"$log"
   setsid tools/embedder/waggle-embedder --port "$1" >>"$log" 2>&1 </dev/null &
   STARTED_EMBEDDER=$!

@@ -29,6 +29,16 @@ stop_dictionary() {
   rm -f "$RUN_DIR/dictionary.pid"
 }
 
+# dictionary_has_model URL
+dictionary_has_model() { curl -s "$1/collections/dictionary" | grep -q '"embedding_provider": *"minilm"'; }
+
+# mention_missing_model URL: after an `up` without --semantic.
+mention_missing_model() {
+  if ! embedder_pid >/dev/null && dictionary_has_model "$1"; then
+    say "" "without its model, 'dictionary' answers only with \"mode\": \"keyword\"; ./waggle down, then up --semantic, starts it"
+  fi
+}
+
 # load_dictionary URL DATA_DIR: a collection of that name is the user's, unless the marker says that our load is not
 # complete. Returns non-zero when it failed (`set -e` does not reach in here).
 load_dictionary() {
@@ -40,6 +50,7 @@ load_dictionary() {
     curl -sS --fail -o /dev/null "$url/collections" \
       --json '{"name": "dictionary", "dimension": 384, "embedding_provider": "minilm"}' || return 1
   fi
+  dictionary_has_model "$url" || rm -f "$marker"
   [[ -e $marker ]] || return 0
   mkdir -p "$RUN_DIR/sample"
   if [[ ! -s $file ]]; then
@@ -70,6 +81,10 @@ if "results" not in answer:
 }
 
 show_semantic_searches() {
+  if ! dictionary_has_model "$1"; then
+    say "your collection 'dictionary' does not use the model minilm; delete or rename it to get the sample"
+    return 0
+  fi
   show_search "$1" '"text": "insect that makes honey", "mode": "semantic"'
   show_search "$1" '"text": "doctor who treats kids", "mode": "semantic"'
   show_search "$1" '"text": "insect that makes honey", "mode": "semantic", "rerank": true'

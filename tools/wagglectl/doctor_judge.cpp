@@ -141,7 +141,7 @@ finding judge_nodes(json_value nodes) {
     std::uint64_t lag = 0;
     if (status != "down" && n["lag_operations"].get_uint64(lag) && lag > lag_max) lagging += (lagging.empty() ? "" : ", ") + printable(text_of(n["name"]), 60);
   }
-  const std::string detail = std::to_string(total) + " nodes, " + std::to_string(down) + " down, " + std::to_string(joining) + " joining" +
+  const std::string detail = std::to_string(total) + (total == 1 ? " node, " : " nodes, ") + std::to_string(down) + " down, " + std::to_string(joining) + " joining" +
                              (lagging.empty() ? "" : "; behind: " + lagging) + (versions.size() > 1 ? "; different versions" : "");
   if (2 * down >= total && down > 0)
     return {"nodes", verdict::fault, detail, "writes fail without a majority: start the nodes that are down, or see `wagglectl recover`"};

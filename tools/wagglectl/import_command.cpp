@@ -60,7 +60,7 @@ outcome<exit_code> run_import(command_context& context, const import_options& op
     out << ", " << counts.rejected << " rejected, "
         << (ms < 1000 ? std::to_string(ms) + "ms" : format_seconds(static_cast<double>(ms) / 1000)) << ", " << per_second
         << "/s";
-    if (counts.retries) out << ", " << counts.retries << " retries";
+    if (counts.retries) out << ", " << counts.retries << (counts.retries == 1 ? " retry" : " retries");
     if (report->resumed_at) out << "; " << report->resumed_at << " were done before";
     out << '\n';
     if (const auto& documents = report->documents) {

@@ -350,7 +350,7 @@ class graph_importer {
     if (refuses_rejects() && !dry_run) return;
     io_.out << counts.text() << (dry_run ? " could be imported, " : " imported, ") << rejected_ << " rejected, "
             << (ms < 1000 ? std::to_string(ms) + "ms" : format_seconds(std::chrono::duration<double>(elapsed).count()));
-    if (retries_ > 0) io_.out << ", " << retries_ << " retries";
+    if (retries_ > 0) io_.out << ", " << retries_ << (retries_ == 1 ? " retry" : " retries");
     if (resumed_at_.total() > 0) io_.out << "; " << resumed_at_.text() << " were done before";
     io_.out << '\n';
   }

@@ -21,7 +21,9 @@ erased_ranges::tallies erased_ranges::erased_by(const kv_batch& batch) {
   batch.for_each([&](kv_batch::op op, kv_family family, std::string_view first, std::string_view second) {
     if (op == kv_batch::op::put || family != kv_family::points) return;
     if (op == kv_batch::op::erase_range) {
-      found[range(first, second)].keys += keys_per_range;
+      auto& whole = found[range(first, second)];
+      whole.keys += keys_per_range;
+      whole.rewritten_before = 0;
     } else if (first.size() >= tenant_route::kind_prefix_bytes) {
       if (!current || !first.starts_with(prefix)) {
         prefix = first.substr(0, tenant_route::kind_prefix_bytes);
@@ -43,6 +45,7 @@ void erased_ranges::add(const range& where, const tally& more) {
   sum.due_keys = std::max(sum.due_keys, more.due_keys);
   sum.position = std::max(sum.position, more.position);
   sum.last_us = std::max(sum.last_us, more.last_us);
+  if (!sum.rewritten_before) sum.rewritten_before = more.rewritten_before;
   if (sum.keys >= sum.due_keys) pending_ = true;
   if (ranges_.size() <= ranges_max) return;
   for (std::uint64_t few = 1; ranges_.size() > ranges_max / 2; few *= 4)

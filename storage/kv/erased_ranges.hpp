@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -20,6 +21,8 @@ class erased_ranges {
     std::uint64_t due_keys = 0;  ///< an earlier measurement asks to wait for so many
     std::uint64_t position = 0;  ///< of its database, after the last erase
     std::int64_t first_us = 0, last_us = 0;
+    /// Of a range that was erased as a whole: the store's `rewritten_bytes` at that time.
+    std::optional<std::uint64_t> rewritten_before{};
   };
   using tallies = std::map<range, tally>;
 

@@ -109,7 +109,9 @@ class compaction_round {
     const auto room = free_bytes();
     auto output = std::min(bytes, step_bytes_max);
     if (output >= room) output = count_live(in, family, hull, {no_bound, room}, stop_).bytes;
-    if (may_write(output, room)) note(in.compact(family, span.first, span.second, &stop_, rewrite));
+    if (!may_write(output, room)) return;
+    note(in.compact(family, span.first, span.second, &stop_, rewrite));
+    if (family == kv_family::points) *in.rewritten_bytes += bytes;
   }
 
   const result<void>& outcome() const { return outcome_; }
@@ -142,6 +144,7 @@ void kv_store::impl::note_erased(const kv_batch& batch, function_ref<std::uint64
   for (auto& [where, tally] : erased_ranges::erased_by(batch)) {
     tally.position = position_at(where.first);
     tally.first_us = tally.last_us = system_clock().steady_us();
+    if (tally.rewritten_before) tally.rewritten_before = parts.rewritten_bytes->load();
     erased.add(where, tally);
   }
 }
@@ -184,11 +187,15 @@ std::vector<kv_garbage> kv_store::find_garbage(std::int64_t now_us, const std::a
     if (live > live_max) {
       // Measuring at geometric intervals costs a constant per erased key.
       tally.due_keys = tally.keys + tally.keys / 2 + 1;
+      tally.rewritten_before.reset();
       if (tally.keys > 0) impl_->erased.add(where, tally);
       continue;
     }
     kv_garbage one{where.first, where.second, live == 0 ? 100 : 100 * tally.keys / (tally.keys + live), 0};
     one.bytes = bytes_in_files(in, one) * one.percent / 100 + garbage_in_memtables(in, one, tally.keys, stop);
+    // A flush or compaction since the erase has taken the keys along, but the Raft log may still hold their values.
+    if (tally.rewritten_before)
+      one.bytes = std::max(one.bytes, (*in.rewritten_bytes - *tally.rewritten_before) * one.percent / 100);
     found.push_back(std::move(one));
   }
   return found;

@@ -275,6 +275,7 @@ result<std::shared_ptr<rocks_database>> rocks_database::open(const kv_store::opt
   auto env = env_of(opts.directory);
   if (!env) return env.error();
   auto opened = std::make_shared<rocks_database>();
+  opened->rewritten_bytes = parts.rewritten_bytes;
   const auto directory = opts.directory.string();
   const auto files = std::make_shared<missing_wals>((*env ? **env : *rocksdb::Env::Default()).GetFileSystem(), directory);
   opened->env = opened->gate.watching(*rocksdb::NewCompositeEnv(files));
@@ -319,8 +320,11 @@ rocksdb::Status rocks_database::sync_wal() {
 rocksdb::Status rocks_database::flush() {
   rocksdb::FlushOptions how;
   how.allow_write_stall = true;  // or it would wait before its switch, while the gate holds writes back
+  std::uint64_t held = 0;
+  db->GetIntProperty(of(kv_family::points), rocksdb::DB::Properties::kCurSizeAllMemTables, &held);
   for (auto* family : families)
     if (auto s = gate.switching([&] { return db->Flush(how, family); }, [&] { return has_only_sealed_memtables(*db, family); }); !s.ok()) return s;
+  *rewritten_bytes += held;
   return {};
 }
 

@@ -63,6 +63,8 @@ struct rocks_database {
     /// Of the memtables of all tenants' databases together; set for those only, which are tuned to be small.
     std::shared_ptr<rocksdb::WriteBufferManager> tenants_memory;
     std::shared_ptr<damage_registry> damage = std::make_shared<damage_registry>();
+    /// The bytes of `points` that flushes and compactions on request have read, in all databases.
+    std::shared_ptr<std::atomic<std::uint64_t>> rewritten_bytes = std::make_shared<std::atomic<std::uint64_t>>(0);
   };
   /// `read_only` writes nothing at all: it works on a disk that takes no writes.
   enum class mode { read_write, read_only };
@@ -88,6 +90,7 @@ struct rocks_database {
   sync_mark synced;
   std::shared_mutex conditional_write;  ///< ordinary writes share it
   linked_files links;
+  std::shared_ptr<std::atomic<std::uint64_t>> rewritten_bytes;
   std::shared_ptr<const vector_source> other_vectors;  ///< may be null
   std::shared_ptr<tenant_values> values;               ///< null unless tenants share it, encrypted
   const std::shared_ptr<value_rewriter> rewriter = std::make_shared<value_rewriter>();

@@ -14,7 +14,7 @@ using namespace waggle::test;
 namespace {
 /// One shard of 2,000 points that do not compress, in sorted files.
 struct filled_store {
-  explicit filled_store(bool apart = false) {
+  explicit filled_store(bool apart = false, bool flushed = true) {
     options.directory = dir.path() / "_node" / "kv";
     if (apart) options.tenants_root = dir.path();
     reopen();
@@ -26,7 +26,7 @@ struct filled_store {
       batch.put(kv_family::points, prefix + padded(i), value);
     }
     write(batch);
-    REQUIRE(kv->flush_memtables().has_value());
+    if (flushed) REQUIRE(kv->flush_memtables().has_value());
   }
   void reopen() {
     kv.reset();
@@ -83,6 +83,19 @@ TEST_CASE("kv: what a snapshot sees is no garbage until it is released") {
   held.reset();
   REQUIRE(s.kv->compact(s.garbage(), s.stop).has_value());
   CHECK(s.bytes() < 10'000);
+}
+
+TEST_CASE("kv: a dropped range keeps its size when another compaction comes before the measurement") {
+  for (const bool apart : {false, true}) {
+    for (const bool flushed : {false, true}) {
+      filled_store s(apart, flushed);
+      s.drop();
+      REQUIRE(s.kv->compact_all(s.stop).has_value());
+      const auto found = s.garbage();
+      REQUIRE(found.size() == 1);
+      CHECK(found[0].bytes >= 4'000'000);
+    }
+  }
 }
 
 TEST_CASE("kv: a collection that was dropped just before a restart is found") {

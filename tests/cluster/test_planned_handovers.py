@@ -2,6 +2,7 @@
 
 import concurrent.futures
 import itertools
+import time
 
 import pytest
 
@@ -15,6 +16,8 @@ ASYNC = {"Prefer": "respond-async"}
 # The election timeout keeps a busy machine from adding unplanned changes of leader.
 SLOW_JOBS = {**SETTINGS, "cluster.groups": 2, "backup.max_mb_per_second": 1, "cluster.election_timeout_ms": 3000}
 NO_PATIENCE = {"cluster.handover_wait_seconds": 0, "server.drain_seconds": 0}
+# Handovers come on a beat of 0.5 s. A short job that begins right after one would always end before the next.
+PAUSES = [step * 0.19 % 0.5 for step in range(30)]
 
 
 def full(*values):
@@ -86,9 +89,10 @@ def test_a_backup_and_its_restore_survive(company, how, patient):
 
     def survives(start):
         """Repeats the job until the handover has come in its middle. Each of them must complete."""
-        for _ in range(10):
+        for pause in PAUSES:
             handover, event = Handover(world), WAITS if patient else RESUMED
             before, client = times_logged(cluster, event), world.client("acme")
+            time.sleep(pause)
             job = start(client)
             getattr(handover, how)()
             assert "failed" not in {one["status"] for one in client.ok("GET", "/hub/backups")["backups"]}

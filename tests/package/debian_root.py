@@ -105,7 +105,8 @@ def find_init(nspawn, console):
 @contextlib.contextmanager
 def booted(root):
     command = ["systemd-nspawn", "--boot", f"--directory={root}", "--machine=waggle-test", "--register=no"]
-    command += ["--private-network", "--link-journal=no", "--console=read-only"]
+    # A mounted /etc/localtime would keep tzdata from being installed.
+    command += ["--private-network", "--link-journal=no", "--console=read-only", "--timezone=off"]
     if not pathlib.Path("/run/systemd/system").exists():
         command.append("--keep-unit")
     console = root.with_suffix(".log")

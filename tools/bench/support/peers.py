@@ -40,7 +40,7 @@ def installed(report, directory, metric="cosine"):
 
 def another_user():
     """Before a command that refuses to run as root: in a user namespace of its own it sees another user."""
-    return ["unshare", "--map-user=1000"] if os.geteuid() == 0 else []
+    return ["unshare", "--map-user=nobody"] if os.geteuid() == 0 else []
 
 
 def output(*command, **how):

@@ -70,10 +70,19 @@ bool has_nan_or_infinity(std::string_view text) {
   return false;
 }
 
+/// The same on every system: later versions of simdjson add the error's name, and that it is fatal to the parser.
+std::string_view describe(simdjson::error_code code) {
+  std::string_view text = simdjson::error_message(code);
+  const auto name_end = text.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ_8");
+  if (name_end != std::string_view::npos && text.substr(name_end).starts_with(": ")) text.remove_prefix(name_end + 2);
+  text = text.substr(0, text.find(" This is a fatal"));
+  return text.substr(0, text.find_last_not_of(' ') + 1);
+}
+
 failure parse_failure(simdjson::error_code code, std::string_view body = {}) {
   if (code == simdjson::DEPTH_ERROR) return failure(ec::parse_error, "The body is nested deeper than 64 levels");
   std::string text = "The body is not valid JSON: ";
-  text += has_nan_or_infinity(body) ? "it contains NaN or Infinity; send finite numbers only" : simdjson::error_message(code);
+  text += has_nan_or_infinity(body) ? "it contains NaN or Infinity; send finite numbers only" : describe(code);
   return failure(ec::parse_error, std::move(text));
 }
 }  // namespace

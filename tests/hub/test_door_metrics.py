@@ -5,6 +5,7 @@ import time
 import pytest
 
 from mcp_client import Mcp, McpError
+from test_audit import ask, record_of
 
 # name → (type, labels): what a node in cluster mode says of its door beside what is said of HiveHub.
 DOOR = {
@@ -143,14 +144,16 @@ def test_forged_users_with_local_keys(make_node):
 
 def test_all_of_the_door_is_there(start_world):
     world = start_world()
-    world.node.client().get("/collections")
+    ask(world.node.client(), "first", "GET", "/collections")
+    record_of(world.node, "first")  # a read is recorded after its answer
     world.client(world.hub.key(world.users["acme"], "ADMIN", functions=[])).post("/collections")  # recorded before it is answered
     seen = Scrape(world)
     begin = ("waggle_auth_", "waggle_service_", "waggle_function_", "waggle_spoofed_", "waggle_audit_")
     assert {name: (kind, seen.labels[name]) for name, kind in seen.types.items() if name.startswith(begin)} == DOOR
     assert seen["waggle_audit_chain_seq"] > 0 and seen["waggle_audit_write_failures_total"] == 0
     before = seen["waggle_audit_records_total", "AUTH_FAILURE"]
-    world.node.client().get("/collections")
+    ask(world.node.client(), "second", "GET", "/collections")
+    record_of(world.node, "second")
     world.client("acme").ok("POST", "/collections", {"name": "docs", "dimension": 2})  # recorded before it is answered
     after = Scrape(world)
     assert after["waggle_audit_records_total", "AUTH_FAILURE"] == before + 1

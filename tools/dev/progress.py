@@ -5,9 +5,9 @@ import time
 from collections.abc import Iterable
 from typing import TextIO
 
-# Mean compile times on a 2.0 GHz Xeon (docs/internals/build.md).
-UNITY_FILE_SECONDS = 17
-SINGLE_FILE_SECONDS = 3
+# Mean compile times on a slow core, a 2.0 GHz Xeon.
+UNITY_FILE_SECONDS = 12
+SINGLE_FILE_SECONDS = 2
 
 
 def cost_of(step: str) -> int:

@@ -17,6 +17,14 @@ EMULATED = TREE.path / "emulated"  # the programs at their usual paths, as scrip
 NODE_AND_CLIENT = PROGRAMS[:2]
 # Of these, the test files that read golden files are run.
 FORMAT_SUITES = ("log", "apply", "shard", "backups", "graph")
+# Sweeps and long runs in those files. They take seconds in `./waggle check`, and minutes each under the emulator.
+TOO_SLOW_TO_EMULATE = (
+    "every flipped bit and every cut of a segment file*",
+    "a hostile file with right checksums*",
+    "damage to a paged file*",
+    "a shard on disk answers like its model*",
+    "an encrypted build gives the bytes*",
+)
 QUICKSTART = "tests/docs/test_manual_commands.py::test_commands_of_the_manual"
 SECONDS_MAX = 3600
 
@@ -46,7 +54,8 @@ def unit_suites() -> list[Suite]:
         return ",".join(f"*/{file.name}" for file in files if "golden" in file.read_text())
 
     kernels = suite("index", "--source-file=*kernel*,*code*,*sketch*")
-    return [kernels, *(suite(name, f"--source-file={golden_tests(name)}") for name in FORMAT_SUITES)]
+    left_out = f"--test-case-exclude={','.join(TOO_SLOW_TO_EMULATE)}"
+    return [kernels, *(suite(name, f"--source-file={golden_tests(name)}", left_out) for name in FORMAT_SUITES)]
 
 
 def node_suite() -> Suite:

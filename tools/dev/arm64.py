@@ -17,7 +17,7 @@ EMULATED = TREE.path / "emulated"  # the programs at their usual paths, as scrip
 NODE_AND_CLIENT = PROGRAMS[:2]
 # Of these, the test files that read golden files are run.
 FORMAT_SUITES = ("log", "apply", "shard", "backups", "graph")
-# Sweeps and long runs in those files. They take seconds in `./waggle check`, and minutes each under the emulator.
+# Sweeps and long runs in those files. `./waggle check` runs them; the emulator takes too long.
 TOO_SLOW_TO_EMULATE = (
     "every flipped bit and every cut of a segment file*",
     "a hostile file with right checksums*",

@@ -17,7 +17,7 @@ offload_context::offload_context(node_services& services, ledger& log, const ten
                                  "Offloads, fetches, onloads and deletes of collections' objects, by outcome",
                                  {"operation", "outcome"})) {
   if (bucket_ == nullptr) return;
-  for (const char* operation : {"offload", "open", "fetch", "onload", "delete"})
+  for (const char* operation : {"offload", "open", "fetch", "onload", "lease", "delete"})
     for (const char* outcome : {"ok", "error"}) operations_.counter({operation, outcome});
 }
 

@@ -30,7 +30,7 @@ class offload_context {
   offload_reply<void> enter(tenant_id owner, offload_op op);
   offload_reply<void> enter(tenant_id owner, offload_op::step what, object_id object);
   offload_reply<tier_record> tier_of(tenant_id owner, collection_id collection);
-  /// Counts an offload, fetch, onload or delete, and logs its failure.
+  /// Counts an offload, fetch, onload, lease or delete, and logs its failure.
   void note(std::string_view operation, const tenant_id& owner, const result<void>& outcome) const;
 
   node_services& node;

@@ -31,7 +31,7 @@ offload_service::offload_service(parts given)
       cache_(with_, given.metrics),
       offloads_(with_, given.db),
       onloads_(with_, cache_),
-      sweeper_({with_, cache_, offloads_, onloads_, given.idle_ms,
+      sweeper_({with_, cache_, offloads_, onloads_, given.idle_ms, given.retention_ms, std::move(given.erased_ms),
                 [&node = given.node, is_paused = std::move(given.is_paused)] {
                   return node.all_speak(format_gate::release_0_3) && !is_paused();
                 }},

@@ -16,9 +16,11 @@ class offload_service final : public offload_access {
     database& db;
     const tenant_grants& grants;
     metric_registry& metrics;
-    object_store* bucket;  ///< null without offload.s3
-    std::int64_t idle_ms;  ///< 0: only an operator offloads
+    object_store* bucket;       ///< null without offload.s3
+    std::int64_t idle_ms;       ///< 0: only an operator offloads
+    std::int64_t retention_ms;  ///< how long an object stays after its last use
     std::function<bool()> is_paused;
+    std::function<std::int64_t(const tenant_id&)> erased_ms;  ///< when the tenant was last erased; 0: never
   };
   explicit offload_service(parts given);
   ~offload_service() override;

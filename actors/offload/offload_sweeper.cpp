@@ -15,11 +15,12 @@ constexpr std::int64_t abandoned_grace_ms = 3'600'000;
 offload_sweeper::offload_sweeper(parts given, metric_registry& metrics)
     : parts_(std::move(given)),
       with_(parts_.with),
+      leases_(with_, parts_.retention_ms),
       tenants_(
           metrics.gauge("waggle_offloaded_tenants", "Tenants that this node leads with a collection in the bucket")),
       blocked_(metrics.gauge("waggle_offload_blocked_tenants",
                              "Idle tenants that this node leads with a collection that cannot be offloaded")),
-      garbage_(metrics.gauge("waggle_offload_garbage_objects", "Objects in the bucket that wait to be deleted")),
+      garbage_(metrics.gauge("waggle_offload_garbage_objects", "Objects in the bucket that are due to be deleted")),
       bytes_(metrics.family(metric_kind::gauge, "waggle_offloaded_bytes",
                             "Billed bytes of this node's offloaded collections, and the size of their objects",
                             {"kind"})) {}
@@ -95,6 +96,7 @@ void offload_sweeper::forget_all_but(const std::vector<tenant_line>& lines) {
   const auto is_gone = [&objects](const auto& one) { return !objects.contains(one.first); };
   std::erase_if(next_expiry_ms_, is_gone);
   std::erase_if(retry_at_us_, is_gone);
+  leases_.forget_all_but(objects);
   std::erase_if(deleted_once_, [&objects](const object_id& id) { return !objects.contains(id); });
   std::erase_if(attempts_, [&idle](const auto& one) { return !idle.contains(one.first); });
 }
@@ -107,7 +109,8 @@ void offload_sweeper::show(const std::vector<tenant_line>& lines) {
     billed += share.bytes;
     for (const auto& object : line.account.objects) {
       stored += object.is_garbage() ? 0 : object.object_bytes;
-      garbage += object.is_garbage() && !deleted_once_.contains(object.id) ? 1 : 0;
+      const bool is_due = object.is_garbage() && (is_erased(line.owner, object) || !leases_.is_kept(object));
+      garbage += is_due && !deleted_once_.contains(object.id) ? 1 : 0;
     }
   }
   const auto is_blocked = [](const auto& one) {
@@ -127,6 +130,8 @@ offload_reply<void> offload_sweeper::tend(const tenant_line& line, const bucket_
     if (parts_.offloads.is_running(owner)) co_return result<void>();
     co_return co_await with_.enter(owner, offload_op::step::abandon, object.id);
   }
+  if (object.is_garbage()) co_return co_await tend_garbage(owner, object);
+  if (const auto renewed = co_await leases_.renew(owner, object); !renewed) co_return renewed;
   if (object.holds_collection()) {
     result<bool> is_due = object.state == object_state::onloading;
     if (!*is_due && line.account.expires) is_due = co_await has_expired_points(owner, object);
@@ -134,14 +139,24 @@ offload_reply<void> offload_sweeper::tend(const tenant_line& line, const bucket_
     parts_.onloads.start(owner, object.collection);
     co_return failure(ec::not_ready);  // if that fails, it is started again later
   }
-  if (object.state == object_state::history) {
-    const auto tier = co_await with_.tier_of(owner, object.collection);
-    if (!tier || tier->object) co_return failure(ec::not_ready);
-    co_return co_await with_.enter(owner, offload_op::step::release, object.id);
-  }
+  const auto tier = co_await with_.tier_of(owner, object.collection);
+  if (!tier || tier->object) co_return failure(ec::not_ready);  // point-in-time recovery still needs it
+  co_return co_await with_.enter(owner, offload_op::step::release, object.id);
+}
+
+bool offload_sweeper::is_erased(const tenant_id& owner, const bucket_object& object) const {
+  return object.since_ms <= parts_.erased_ms(owner);
+}
+
+offload_reply<void> offload_sweeper::tend_garbage(tenant_id owner, const bucket_object& object) {
   const bool in_grace =
       object.state == object_state::abandoned && with_.node.time.unix_ms() < object.since_ms + abandoned_grace_ms;
   if (parts_.cache.is_held(owner) || (in_grace && deleted_once_.contains(object.id))) co_return result<void>();
+  if (!is_erased(owner, object)) {
+    const auto ended = co_await leases_.has_ended(owner, object);
+    if (!ended) co_return ended.error();
+    if (!*ended) co_return result<void>();
+  }
   const auto deleted = co_await delete_object(owner, object);
   if (!deleted) co_return deleted;
   if (!in_grace) co_return co_await with_.enter(owner, offload_op::step::forget, object.id);
@@ -164,7 +179,8 @@ offload_reply<void> offload_sweeper::delete_object(tenant_id owner, bucket_objec
   const auto bucket = with_.bucket();
   if (!bucket) co_return bucket.error();
   parts_.cache.evict(owner, object.id);
-  const auto deleted = co_await (*bucket)->remove(with_.object_name(owner, object.id));
+  auto deleted = co_await (*bucket)->remove(with_.object_name(owner, object.id));
+  if (deleted) deleted = co_await leases_.remove(owner, object.id);
   with_.note("delete", owner, deleted);
   co_return deleted;
 }

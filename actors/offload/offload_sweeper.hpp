@@ -1,11 +1,13 @@
 #pragma once
 // Goes through the tenants' accounts in rounds. Every node deletes the files of offloaded collections. A tenant's
-// leader offloads it when it is idle, finishes what a crash has interrupted, onloads for expiry, and deletes objects
-// that the log has released. One task; `delete_garbage` is for any coroutine.
+// leader offloads it when it is idle, finishes what a crash has interrupted, onloads for expiry, renews the leases
+// of the objects that it needs, and deletes released ones when their leases have ended. One task; `delete_garbage` is
+// for any coroutine.
 #include <functional>
 #include <map>
 #include <set>
 
+#include "actors/offload/object_leases.hpp"
 #include "actors/offload/offloader.hpp"
 #include "actors/offload/onloader.hpp"
 
@@ -19,12 +21,14 @@ class offload_sweeper {
     offloader& offloads;
     onloader& onloads;
     std::int64_t idle_ms;  ///< 0: only an operator offloads
+    std::int64_t retention_ms;
+    std::function<std::int64_t(const tenant_id&)> erased_ms;
     std::function<bool()> may_offload;
   };
   offload_sweeper(parts given, metric_registry& metrics);
 
   boost::asio::awaitable<void> run();
-  /// All of a tenant's objects that the log has released.
+  /// All of an erased tenant's objects, whatever their leases say.
   offload_reply<void> delete_garbage(tenant_id owner);
 
  private:
@@ -45,6 +49,8 @@ class offload_sweeper {
 
   void show(const std::vector<tenant_line>& lines);
   offload_reply<void> tend(const tenant_line& line, const bucket_object& object);
+  offload_reply<void> tend_garbage(tenant_id owner, const bucket_object& object);
+  bool is_erased(const tenant_id& owner, const bucket_object& object) const;
   offload_reply<bool> has_expired_points(tenant_id owner, const bucket_object& object);
   offload_reply<void> delete_object(tenant_id owner, bucket_object object);
   boost::asio::awaitable<void> offload_idle(const std::vector<tenant_line>& lines);
@@ -52,6 +58,7 @@ class offload_sweeper {
 
   const parts parts_;
   offload_context& with_;
+  object_leases leases_;
   gauge_cell &tenants_, &blocked_, &garbage_;
   metric_family& bytes_;
   std::map<tenant_id, attempt> attempts_;

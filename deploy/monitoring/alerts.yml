@@ -309,7 +309,7 @@ groups:
           runbook: docs/operations/runbooks.md#offloading-fails
 
       - alert: WaggleOffloadingFails
-        expr: sum by (cluster, instance) (increase(waggle_offload_operations_total{operation=~"offload|delete", outcome="error"}[15m])) > 0
+        expr: sum by (cluster, instance) (increase(waggle_offload_operations_total{operation=~"offload|lease|delete", outcome="error"}[15m])) > 0
         for: 30m
         labels: {severity: warning}
         annotations:

@@ -59,7 +59,8 @@ def test_a_lost_object_is_an_error_until_it_is_put_back_or_a_backup_is_restored(
     backup = back_up(tenant.client())
     tenant.offload()
     objects = world.bucket.server.objects
-    lost = objects.popitem()
+    (name,) = world.bucket.objects()
+    lost = name, objects.pop(name)
     message = tenant.search(vectors[1]).error["message"]
     assert "'docs'" in message and "missing" in message and metric(world.operator(), FETCH_ERRORS) == 1
     assert tenant.client().post("/hub/backups", {"name": "without points"}).status == 503

@@ -9,10 +9,14 @@ import time
 from s3_server import BUCKET, REGION
 
 HOP_HEADERS = {"connection", "content-length", "transfer-encoding", "date", "server"}
+LEASE = ".lease"
 
 
 class BucketProxy:
-    """`before(method, path)` and `after(method, path)` run around each request that is passed on."""
+    """`before(method, path)` and `after(method, path)` run around each request that is passed on.
+
+    Leases are renewed in the background, so these two, `requests` and `objects` leave them out.
+    """
 
     def __init__(self, server):
         self.server = server
@@ -59,6 +63,9 @@ class BucketProxy:
         return offload_settings(self.port)
 
     def objects(self):
+        return {name: size for name, size in self.files().items() if not name.endswith(LEASE)}
+
+    def files(self):
         """Their sizes by name, as the server has them."""
         if hasattr(self.server, "objects"):
             return {name: len(content) for name, content in list(self.server.objects.items())}
@@ -82,17 +89,21 @@ class BucketProxy:
         body = handler.rfile.read(size)
         if len(body) < size:
             raise ConnectionResetError
-        self.requests.append((handler.command, handler.path))
+        is_watched = LEASE not in handler.path
+        if is_watched:
+            self.requests.append((handler.command, handler.path))
         time.sleep(self.delay)
         first, last = map(int, re.findall(r"\d+", handler.headers.get("Range", "0-0")))
         while self.fault == "silence" or last - first >= (self.range_bytes_max or float("inf")):
             time.sleep(0.02)
-        self.before(handler.command, handler.path)
+        if is_watched:
+            self.before(handler.command, handler.path)
         status, headers, content = (503, [], b"") if self.fault == "error" else self._forward(handler, body)
         if self.fault == "flip" and status == 206 and len(content) > 1:
             content = content[:-1] + bytes([content[-1] ^ 1])
         self.served_bytes += len(content)
-        self.after(handler.command, handler.path)
+        if is_watched:
+            self.after(handler.command, handler.path)
         handler.send_response(status)
         for name, value in headers:
             if name.lower() not in HOP_HEADERS:

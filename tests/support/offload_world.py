@@ -16,7 +16,9 @@ BILLED = ("vectors_inserted", "vectors_deleted", "storage_added", "storage_freed
 class OffloadWorld:
     def __init__(self, make_node, hub, bucket, nodes, settings):
         self.hub, self.bucket = hub, bucket
-        common = hub.settings(**{"hub.paths.get_quota": "", **UNLIMITED}) | bucket.settings() | settings
+        common = hub.settings(**{"hub.paths.get_quota": "", **UNLIMITED}) | bucket.settings()
+        common |= {"offload.retention_seconds": 1} | settings
+        common = {key: value for key, value in common.items() if value is not None}
         environment = {**hub.environment, **S3Server.environment, "HIVEHUB_INBOUND_SERVICE_SECRET": INBOUND_SECRET}
 
         def make(settings=None):
@@ -37,7 +39,7 @@ class OffloadWorld:
         return OffloadTenant(self)
 
     def wait_until_bucket_is_empty(self):
-        Cluster.wait_until(lambda: not self.bucket.objects() and not self.bucket.uploads())
+        Cluster.wait_until(lambda: not self.bucket.files() and not self.bucket.uploads())
 
 
 class OffloadTenant:

@@ -7,6 +7,7 @@ keeping keeping_of(const config& loaded) {
   k.split_bytes = static_cast<std::uint64_t>(loaded.number("limits.shard_split_mb")) << 20;
   k.offload_bucket = bucket_settings_of(loaded, "offload.s3");
   k.offload_idle_ms = 1000 * loaded.number("offload.idle_seconds");
+  k.offload_retention_ms = 1000 * loaded.number("offload.retention_seconds");
   constexpr std::uint64_t hour_ms = 3'600'000;
   if (loaded.flag("backup.enabled") && loaded.flag("backup.pitr.enabled"))
     k.past = {hour_ms * static_cast<std::uint64_t>(loaded.number("backup.pitr.window_hours")),

@@ -13,7 +13,7 @@ struct keeping {
   history_policy past;  ///< nothing without `backup.enabled`: there would be no way back to it
   std::uint64_t split_points = 0, split_bytes = 0;
   bucket_settings offload_bucket = {};
-  std::int64_t offload_idle_ms = 0;
+  std::int64_t offload_idle_ms = 0, offload_retention_ms = 0;
 };
 
 keeping keeping_of(const config& loaded);

@@ -18,8 +18,13 @@ result<void> node::open_tenants() {
     if (access_->audit) access_->audit->record_done("TENANT_ERASED", "tenant.cleanup", tenant, standing.receipt);
   });
   if (!kept_.offload_bucket.endpoint.empty()) tenancy_->offload_s3 = std::make_unique<bucket>(*runtime_, kept_.offload_bucket, clock_, metrics_);
+  auto erased_ms = [this](const tenant_id& tenant) -> std::int64_t {
+    const auto standing = known_.standings.find(tenant).standing;
+    return standing.state == tenant_state::deleted ? standing.since_ms : 0;
+  };
   tenancy_->offloads = std::make_unique<offload_service>(offload_service::parts{
-      *services_, *data_->entries, *data_->db, *data_->grants, metrics_, tenancy_->offload_s3.get(), kept_.offload_idle_ms, [this] { return known_.restoring.on(); }});
+      *services_, *data_->entries, *data_->db, *data_->grants, metrics_, tenancy_->offload_s3.get(), kept_.offload_idle_ms, kept_.offload_retention_ms,
+      [this] { return known_.restoring.on(); }, erased_ms});
   tenancy_->keeper->delete_objects_by(std::bind_front(&offload_service::delete_garbage, tenancy_->offloads.get()));
   tenancy_->keeper->forget_by([this](const tenant_id& tenant) { front_->tenants->slow.forget(tenant); });
   if (access_->identity) tenancy_->keeper->end_access_by([this](tenant_id tenant) { return access_->identity->erase_all_of(tenant); });

@@ -283,6 +283,7 @@ constexpr std::array table{
     key_spec{.path = "backup.pitr.max_mb_per_user", .kind = size, .fallback = "10240", .unit = "MiB", .max = 1 << 30},
 
     key_spec{.path = "offload.idle_seconds", .kind = duration, .fallback = "0", .unit = "s", .max = year_s},
+    key_spec{.path = "offload.retention_seconds", .kind = duration, .fallback = "604800", .unit = "s", .min = 1, .max = year_s},
     key_spec{.path = "offload.s3.endpoint"},
     key_spec{.path = "offload.s3.bucket"},
     key_spec{.path = "offload.s3.region", .fallback = "us-east-1"},

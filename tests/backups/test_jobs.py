@@ -146,7 +146,7 @@ def test_from_the_command_line(client, ctl):
     assert job["id"] in begun and job["id"] in ctl("backup", "jobs")
     end_of(client, job)
     assert "completed" in ctl("backup", "job", job["id"]) and "completed" in ctl("backup", "job", job["id"], "--cancel", code=1)
-    begun = ctl("backup", "restore", job["backup_id"], "--overwrite", "--no-wait")
+    begun = ctl("backup", "restore", job["backup_id"], "--overwrite", "--yes", "--no-wait")
     restored = client.ok("GET", "/hub/jobs")["jobs"][0]
     assert restored["id"] in begun and end_of(client, restored)["state"] == "completed"
     assert "JOB_NOT_FOUND" in ctl("backup", "job", "00000000-0000-4000-8000-000000000000", code=5)

@@ -98,11 +98,11 @@ def test_a_restore_under_other_names_leaves_the_graph_alone(graph, form):
 
 
 def test_wagglectl_says_what_becomes_of_the_graph(world, graph):
-    def backup_command(*arguments):
+    def backup_command(*arguments, code=0):
         command = [built("tools/wagglectl/wagglectl"), "--endpoint", f"http://127.0.0.1:{world.node.port}", "backup"]
         environment = {**os.environ, "WAGGLE_TOKEN": world.keys["acme"]["key"]}
         done = subprocess.run([*command, *arguments], capture_output=True, text=True, env=environment, check=False)
-        assert done.returncode == 0, done.stdout + done.stderr
+        assert done.returncode == code, done.stdout + done.stderr
         return done.stdout + done.stderr
 
     saved = fill(graph)
@@ -110,7 +110,7 @@ def test_wagglectl_says_what_becomes_of_the_graph(world, graph):
     backup = back_up(graph.client)
     drilled = backup_command("drill", backup)
     assert "1 collections with 1 vectors were restored" in drilled and "was restored and verified" in drilled
-    assert "unless you pass --overwrite" in backup_command("restore", backup)
+    assert "unless you pass --overwrite" in backup_command("restore", backup, code=1)
     assert collections(graph.client) == {"docs": 1}
     assert_same(graph, saved)
 

@@ -258,7 +258,7 @@ def test_the_command_line(switch):
     told = run("migrate", "execute", plan)
     assert told.returncode == 0 and told.stdout.count("completed") == 4, told
     assert node.names("birch") == {"wide", "blank"}
-    told = run("migrate", "rollback", plan)
+    told = run("migrate", "rollback", plan, "--yes")
     assert told.returncode == 0 and "rolled_back" in told.stdout and node.names("birch") == set(), told
     assert run("migrate", "status", "nonsense").returncode == 5
     plan = json.loads(run("--output", "json", "migrate", "plan", *wish).stdout)["id"]

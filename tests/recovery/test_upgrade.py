@@ -87,7 +87,7 @@ def test_an_earlier_data_directory_is_given_to_a_tenant(earlier, make_node):
             return json.loads(told.stdout)
 
         assert {c["name"] for c in run("migrate", "scan")["collections"]} == set(before)
-        for ending in (["rollback"], ["finish", "--yes"]):
+        for ending in (["rollback", "--yes"], ["finish", "--yes"]):
             assert world.client("acme").ok("GET", "/collections")["total"] == 0
             plan = run("migrate", "plan", "--default-owner", world.users["acme"])["id"]
             assert run("migrate", "execute", plan)["succeeded"] == 3

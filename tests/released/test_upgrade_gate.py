@@ -141,8 +141,8 @@ def test_it_finalizes_by_itself_unless_it_is_held(tmp_path):
         wait_for(lambda: metric(client, "finalized") == 1, "the automatic finalization")
 
 
-@pytest.mark.parametrize("consent", [{"typed": b"y\n"}, {"flags": ["--yes"]}, {}])
-def test_finalize_asks_on_a_terminal_and_while_held(tmp_path, consent):
+@pytest.mark.parametrize("consent", [{"typed": b"y\n"}, {"flags": ["--yes"]}])
+def test_finalize_asks(tmp_path, consent):
     with Node(tmp_path) as node:
 
         def finalize(typed=b"", flags=()):
@@ -159,10 +159,9 @@ def test_finalize_asks_on_a_terminal_and_while_held(tmp_path, consent):
         shutil.copy(GOLDEN_FILE, version_file(node))
         client = node.start().client()
         assert finalize(b"n\n") == (1, "pending")
+        assert finalize() == (2, "pending")
         client.ok("POST", "/cluster/upgrade/hold")
         assert finalize() == (2, "pending")
-        if not consent:
-            client.ok("POST", "/cluster/upgrade/release")
         assert finalize(**consent) == (0, "finalized")
 
 

@@ -12,6 +12,7 @@
 #include "tools/wagglectl/decrypt.hpp"
 #include "tools/wagglectl/json_access.hpp"
 #include "tools/wagglectl/json_fields.hpp"
+#include "tools/wagglectl/private_file.hpp"
 
 namespace waggle::ctl {
 namespace {
@@ -237,14 +238,10 @@ outcome<exit_code> backup_commands::verify(command_context& context) const {
 }
 
 outcome<exit_code> backup_commands::download(command_context& context) const {
-  // A file that is there stays when the backup is not.
   auto api = context.api();
   if (const auto root = api.get(target("/" + encode_segment(id_))); !root) return root.error();
-  std::ofstream out(file_, std::ios::binary | std::ios::trunc);
-  const auto size = download_backup(context, user_, id_, out);
+  const auto size = save_private_file(context, file_, [&](std::ostream& out) { return download_backup(context, user_, id_, out); });
   if (!size) return size.error();
-  out.close();
-  if (!out) return command_failure(exit_code::failed, file_ + " can't be written");
   context.io.out << file_ << ": " << format_bytes(*size) << '\n';
   return exit_code::ok;
 }
@@ -276,6 +273,7 @@ outcome<exit_code> backup_commands::restore(command_context& context) const {
     w.member(one.substr(0, sign), one.substr(sign + 1));
   }
   w.end_object().end_object();
+  if (auto agreed = confirm(context.io, "Overwrite existing collections and lose their later writes", context.global.yes || !overwrite_); !agreed) return agreed.error();
   backup_work work(context, user_);
   auto job = work.begin("/hub/backups/restore", request_for(user_, body.substr(1, body.size() - 2)));
   if (job && !no_wait_) job = work.wait();
@@ -292,7 +290,9 @@ outcome<exit_code> backup_commands::restore(command_context& context) const {
   if (!context.json() && report["graph"].present()) context.io.out << graph_verdict(report["graph"]) << '\n';
   if (!context.json() && report["collections_skipped"].size() > 0 && !(overwrite_ && suffix_.empty()))
     context.io.err << "What exists is skipped, unless you pass --overwrite. With --suffix, the property graph (:graph) is kept only if you pass --graph-as\n";
-  return text_of((*job)["state"]) == "completed" ? exit_code::ok : exit_code::failed;
+  const bool skipped_all = report["collections_restored"].size() == 0 && report["collections_skipped"].size() > 0;
+  if (skipped_all) context.io.err << "error: Nothing was restored\n";
+  return text_of((*job)["state"]) == "completed" && !skipped_all ? exit_code::ok : exit_code::failed;
 }
 
 outcome<exit_code> backup_commands::consolidate(command_context& context) const {

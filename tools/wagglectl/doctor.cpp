@@ -80,6 +80,9 @@ void examine_node(command_context& context, std::vector<finding>& out) {
     out.push_back(judge_exposure(context.where, open->status == 200));
   else
     out.push_back({"listener", verdict::skipped, "the node is not serving data requests", ""});
+  if (const auto own = api.raw(plain_get("/collections?limit=1", true)); own && own->status == 401)
+    out.push_back({"credential", verdict::fault, "missing or not valid, so most checks cannot run",
+                   "set WAGGLE_TOKEN or --token-file to an operator's credential"});
   examine_security(api, out);
   out.push_back(examine_upgrade(api));
   auto list = api.get("/collections");

@@ -58,7 +58,7 @@ wagglectl_lib = static_library('wagglectl',
     'documents/document_progress.cpp', 'documents/document_run.cpp', 'documents/front_matter.cpp',
     'documents/reembedding_run.cpp']),
   custom_target(kwargs: core_unit, output: 'commands.unity.cpp', input: [
-    'api.cpp', 'audit.cpp', 'backup_drill.cpp', 'backup_transfer.cpp', 'backup_work.cpp', 'collections.cpp',
+    'api.cpp', 'audit.cpp', 'backup_drill.cpp', 'backup_transfer.cpp', 'private_file.cpp', 'backup_work.cpp', 'collections.cpp',
     'console.cpp', 'disk_probe.cpp', 'doctor.cpp', 'doctor_judge.cpp', 'endpoint.cpp', 'doctor_hub.cpp', 'hub_connection.cpp', 'hub_keys.cpp',
     'ip_lists.cpp', 'keys.cpp', 'mcp.cpp', 'migrate.cpp', 'node_settings.cpp', 'search.cpp', 'status.cpp',
     'compact.cpp', 'scrub.cpp', 'tenant_tiers.cpp', 'tenants.cpp', 'usage.cpp', 'doctor_damage.cpp', 'doctor_security.cpp', 'payload_cells.cpp']),

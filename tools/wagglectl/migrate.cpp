@@ -102,10 +102,9 @@ outcome<exit_code> run_migrate_act(command_context& context, const std::string& 
     context.io.out << "would " << what << " plan " << printable(plan) << '\n';
     return exit_code::ok;
   }
-  if (what == "finish")
-    if (auto agreed = confirm(context.io, "Delete the original collections that plan " + printable(plan) + " copied to tenants", context.global.yes);
-        !agreed)
-      return agreed.error();
+  const auto question = what == "finish" ? "Delete the original collections that plan " + printable(plan) + " copied to tenants"
+                                         : "Delete the copies that plan " + printable(plan) + " made, and what was written to them";
+  if (auto agreed = confirm(context.io, question, context.global.yes || what == "execute"); !agreed) return agreed.error();
   auto api = context.api();
   auto root = api.post("/hub/migration/" + what, plan_body(plan));
   bool asked = true;

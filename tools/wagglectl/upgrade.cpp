@@ -27,10 +27,9 @@ std::string describe_upgrade(json_value status) {
   return text;
 }
 
-/// Scripts need no --yes, unless somebody has held the upgrade.
 outcome<void> confirm_finalization(command_context& context, json_value status) {
   const bool held = status["held"].is_bool() && status["held"].as_bool();
-  if (shown(status["state"]) == "finalized" || (!held && !context.io.in_is_terminal)) return {};
+  if (shown(status["state"]) == "finalized") return {};
   return confirm(context.io, std::string("Finalize the ") + (held ? "held " : "") + "upgrade and rule out a rollback",
                  context.global.yes);
 }

@@ -119,7 +119,7 @@ declare namespace Api {
     collections: string[];
     progress: { points_done: number; points_total: number };
     created_at: string;
-    restore_result?: { collections_restored: string[]; collections_skipped: string[]; errors: string[] };
+    restore_result?: { collections_restored: string[]; collections_skipped: string[]; errors: string[]; graph?: { error?: string } };
     error?: { message: string };
   }
   type Indexing = { collections: { collection_name: string; status: string; progress: number }[] };

@@ -156,6 +156,23 @@ def test_usage_and_backups(make_node, tmp_path):
 
 
 @pytest.mark.full
+def test_a_restore_with_the_defaults_returns_what_is_missing(world):
+    key = admin_key(world)
+    client = world.client(key)
+    for name in ("one", "two", "three"):
+        client.ok("POST", "/collections", {"name": name, "dimension": 2})
+    client.ok("POST", "/cypher", {"query": "CREATE (:Bee)"})
+    client.ok("POST", "/hub/backups", {"name": "daily"})
+    for name in ("one", "two"):
+        client.ok("DELETE", f"/collections/{name}")
+    client.ok("POST", "/cypher", {"query": "MATCH (n) DELETE n"})
+    for only, names, nodes in (("one", {"one", "three"}, 0), ("", {"one", "two", "three"}, 1)):
+        browse("account.restoreWhatIsMissing", world.node, key=key, only=only)
+        assert {one["name"] for one in client.ok("GET", "/collections")["collections"]} == names
+        assert client.ok("POST", "/cypher", {"query": "MATCH (n) RETURN count(n)"})["rows"] == [[nodes]]
+
+
+@pytest.mark.full
 def test_local_keys_see_only_their_pages(make_node):
     world = IdentityWorld(make_node(settings={"audit.enabled": "true"})).start()
     add_articles(world.root(), 6)

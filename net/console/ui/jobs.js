@@ -24,8 +24,10 @@ import { badge, bar, rowButton, table } from "./widgets.js";
  * @returns {JobRow}
  */
 export function tenantJobRow({ api, who }, job) {
-  const skipped = job.restore_result?.collections_skipped ?? [];
+  const trial = job.restore_result?.graph;
+  const skipped = (job.restore_result?.collections_skipped ?? []).filter((name) => !trial || name !== ":graph");
   const problems = [job.error?.message, ...(job.restore_result?.errors ?? []), skipped.length > 0 && `Skipped, because they exist: ${skipped.join(", ")}`];
+  if (trial) problems.push(trial.error ?? "The graph was verified, but not restored");
   return {
     title: sentenceCase(job.kind),
     subject: (job.restore_result?.collections_restored ?? job.collections).join(", "),

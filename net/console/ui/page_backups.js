@@ -13,6 +13,10 @@ import { badge, card, createButton, emptyState, pageHeader, rowButton, table, wa
 
 const AS_JOB = { Prefer: "respond-async" };
 const RECENT_JOBS = 5;
+const GRAPH = ":graph";
+
+/** @param {string} name of a collection in a backup */
+const label = (name) => (name === GRAPH ? "the graph" : name);
 
 /** @param {Client} api */
 async function loadBackups(api) {
@@ -37,7 +41,7 @@ function createBackup(api, refresh) {
     await api.send("POST", "/hub/backups", { body, headers: AS_JOB });
     await refresh();
   };
-  const body = [field("Name", name), field("Kind", kind, "It covers all collections. Beyond the retention limit, the oldest backup is deleted.")];
+  const body = [field("Name", name), field("Kind", kind, "It covers all collections. Beyond the retention limit, the oldest backup is deleted, unless it is the last one of a collection.")];
   formDialog({ title: "New backup", body, verb: "Back up", submit });
 }
 
@@ -47,21 +51,25 @@ function createBackup(api, refresh) {
  * @param {() => unknown} refresh
  */
 function restoreBackup(api, backup, refresh) {
-  const existing = select([["suffix", "Keep them, and restore under new names"], ["skip", "Keep them, and restore only the missing ones"], ["overwrite", "Overwrite them"]]);
+  const which = select([["", "All"], ...backup.collections.map((name) => /** @type {[string, string]} */ ([name, label(name)]))]);
+  const existing = select([["skip", "Keep them, and restore only the missing ones"], ["suffix", "Keep them, and restore under new names"], ["overwrite", "Overwrite them"]]);
   const suffix = input({ required: true, value: "_restored" });
-  const suffixField = field("Suffix of the new names", suffix);
-  existing.addEventListener("change", () => (suffixField.hidden = suffix.disabled = existing.value !== "suffix"));
+  const suffixField = field("Suffix of the new names", suffix, backup.collections.includes(GRAPH) && "The graph cannot have another name, so it is only verified.");
+  const showSuffix = () => (suffixField.hidden = suffix.disabled = existing.value !== "suffix");
+  existing.addEventListener("change", showSuffix);
+  showSuffix();
+  const chosen = () => (which.value ? [which.value] : backup.collections);
   /** @param {object} options */
   const restore = async (options) => {
-    await api.send("POST", "/hub/backups/restore", { body: { backup_id: backup.id, ...options }, headers: AS_JOB });
+    await api.send("POST", "/hub/backups/restore", { body: { backup_id: backup.id, collections: chosen(), ...options }, headers: AS_JOB });
     await refresh();
   };
   const submit = () => {
     if (existing.value !== "overwrite") return restore(existing.value === "suffix" ? { target_suffix: suffix.value } : {});
-    const consequence = `Everything written to these collections since the backup is lost: ${backup.collections.join(", ")}.`;
+    const consequence = `Everything written to these collections since the backup is lost: ${chosen().map(label).join(", ")}.`;
     return confirmAction({ title: "Overwrite the collections?", consequence, verb: "Overwrite", action: () => restore({ overwrite: true }) });
   };
-  const body = [h("p", {}, `${backup.name} holds ${backup.collections.join(", ")}.`), field("Existing collections", existing), suffixField];
+  const body = [h("p", {}, `${backup.name} holds ${backup.collections.map(label).join(", ")}.`), field("What to restore", which), field("Existing collections", existing), suffixField];
   formDialog({ title: "Restore a backup", body, verb: "Restore", submit });
 }
 
@@ -97,7 +105,7 @@ function backupActions({ api, who }, backup, refresh) {
     usable && who.may("C", "backup.restore") && rowButton("Restore", backup.name, () => restoreBackup(api, backup, refresh)),
     usable && who.may("R", "backup.verify") && rowButton("Verify", backup.name, () => attempt(verify)),
     usable && who.may("R", "backup.download") && rowButton("Download", backup.name, () => attempt(download)),
-    backup.status !== "creating" && who.may("C", "backup.delete") && rowButton("Delete", backup.name, remove, "danger"),
+    backup.status !== "creating" && who.may("T", "backup.delete") && rowButton("Delete", backup.name, remove, "danger"),
   ];
 }
 

@@ -68,10 +68,10 @@ export async function usageAndBackups(ui, { key, download }) {
   await ui.click("Verify second");
   await ui.showsText(/second is intact/);
   await ui.click("Restore second");
+  await ui.choose("Existing collections", "Keep them, and restore under new names");
   await ui.submit("Restore");
   await jobsAreDone(3);
   await ui.click("Restore first");
-  await ui.choose("Existing collections", "Keep them, and restore only the missing ones");
   await ui.submit("Restore");
   await ui.showsText(/Skipped, because they exist: articles/);
   await ui.click("Restore first");
@@ -88,6 +88,15 @@ export async function usageAndBackups(ui, { key, download }) {
   await ui.showsColumn("Name", ["second"]);
   await ui.follow("Jobs");
   await ui.showsColumn("Job", ["Restore", "Restore", "Restore", "Backup", "Backup"], ui.card("Data jobs"));
+}
+
+export async function restoreWhatIsMissing(ui, { key, only }) {
+  await ui.signIn(key);
+  await ui.follow("Backups");
+  await ui.click("Restore daily");
+  if (only) await ui.choose("What to restore", only);
+  await ui.submit("Restore");
+  await ui.showsColumn("State", Array(only ? 2 : 3).fill("Completed"));
 }
 
 export async function pagesOfKeys(ui, given) {

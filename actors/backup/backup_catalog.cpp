@@ -97,10 +97,12 @@ backup_reply<std::uint64_t> backup_catalog::bytes_due(tenant_id user, reservatio
   co_return bytes;
 }
 
-backup_reply<void> backup_catalog::bill(tenant_id user, reservations& of) {
+backup_reply<void> backup_catalog::bill(tenant_id user, reservations& of, bool within_quota) {
   const auto bytes = co_await bytes_due(user, of);
   if (!bytes) co_return bytes.error();
-  auto held = co_await with_.entries.hold(user, *bytes);
+  tenant_entries without_quotas(with_.node, with_.book, with_.stopping);
+  auto& entries = within_quota ? with_.entries : without_quotas;
+  auto held = co_await entries.hold(user, *bytes);
   if (!held && held.error().code == ec::quota_exceeded) {
     auto why = held.error();
     why.message = "Storage quota exceeded. Cannot create backup.";
@@ -109,13 +111,13 @@ backup_reply<void> backup_catalog::bill(tenant_id user, reservations& of) {
   co_return held;
 }
 
-backup_reply<void> backup_catalog::hold(tenant_id user, std::uint64_t more) {
+backup_reply<void> backup_catalog::hold(tenant_id user, std::uint64_t more, bool within_quota) {
   auto& of = reservations_of(user);
   const auto turn = co_await of.turn.acquire();
   of.job.id = running_job(user);
   of.job.bytes = more;
   if (of.upload.id == of.job.id) of.upload.bytes = 0;
-  auto held = co_await bill(user, of);
+  auto held = co_await bill(user, of, within_quota);
   if (!held) of.job.bytes = 0;
   co_return held;
 }
@@ -129,7 +131,7 @@ backup_reply<void> backup_catalog::hold_upload(tenant_id user, const std::string
   of.upload.id = id;
   of.upload.bytes = bytes;
   of.upload.renewed_us = with_.node.time.steady_us();
-  auto held = co_await bill(user, of);
+  auto held = co_await bill(user, of, true);
   if (!held && bytes > 0) of.upload = before;
   co_return held;
 }

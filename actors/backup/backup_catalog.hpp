@@ -19,7 +19,7 @@ class backup_catalog {
 
   /// Bills the tenant's backups, and reserves `more` for the job in its backup slot, which the caller holds. An
   /// upload's job replaces that upload's reservation. QUOTA_EXCEEDED.
-  backup_reply<void> hold(tenant_id user, std::uint64_t more);
+  backup_reply<void> hold(tenant_id user, std::uint64_t more, bool within_quota = true);
   /// Reserves for the tenant's one unfinished upload, for an hour; 0 releases. Needs no slot. QUOTA_EXCEEDED.
   backup_reply<void> hold_upload(tenant_id user, const std::string& id, std::uint64_t bytes);
   /// Frees reservations that have expired or that an earlier leader or process made. `billed`: the account's figure.
@@ -45,7 +45,7 @@ class backup_catalog {
   std::string running_job(const tenant_id& user) const;
   // Callers of these two hold `of.turn`.
   backup_reply<std::uint64_t> bytes_due(tenant_id user, reservations& of);
-  backup_reply<void> bill(tenant_id user, reservations& of);
+  backup_reply<void> bill(tenant_id user, reservations& of, bool within_quota);
 
   backup_context& with_;
   std::mutex lock_;

@@ -16,10 +16,11 @@ backup_reply<backup_record> backup_creator::consolidate(backup_record top, std::
   about.name = top.name;
   about.description = top.description;
   about.native = true;
+  std::optional collections(top.collections);
   making how = [this, top = std::move(top)](backup_record what, backup_work& mine, begun_answer begun) {
     return join_chain(std::move(what), top, mine, std::move(begun));
   };
-  co_return co_await publisher_.begin_making(std::move(about), std::move(how), std::move(spared), may_be_there, deadline_ms, begun_is_enough);
+  co_return co_await publisher_.begin_making(std::move(about), std::move(how), std::move(spared), std::move(collections), may_be_there, deadline_ms, begun_is_enough);
 }
 
 backup_reply<backup_record> backup_creator::join_chain(backup_record about, backup_record top, backup_work& mine, begun_answer begun) {

@@ -94,8 +94,9 @@ backup_reply<backup_record> backup_creator::create(tenant_id user, backup_wish w
   about.compressed = about.native || with_.backup.compression_level > 0;
   const bool may_be_there = !wish.request_key.empty();
   auto spared = wish.spared;
+  auto collections = wish.collections;
   making how = [this, wish = std::move(wish)](backup_record what, backup_work& mine, begun_answer begun) { return make(std::move(what), wish, mine, std::move(begun)); };
-  co_return co_await publisher_.begin_making(std::move(about), std::move(how), std::move(spared), may_be_there, deadline_ms, begun_is_enough);
+  co_return co_await publisher_.begin_making(std::move(about), std::move(how), std::move(spared), std::move(collections), may_be_there, deadline_ms, begun_is_enough);
 }
 
 backup_reply<backup_record> backup_creator::make(backup_record about, backup_wish wish, backup_work& mine, begun_answer begun) {

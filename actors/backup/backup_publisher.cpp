@@ -1,5 +1,6 @@
 #include "actors/backup/backup_publisher.hpp"
 
+#include "actors/backup/snapshot_backups.hpp"
 #include "actors/jobs/job_output.hpp"
 #include "actors/runtime/lanes.hpp"
 #include "base/log.hpp"
@@ -22,6 +23,7 @@ backup_reply<void> run_both(backup_reply<void> first, backup_reply<void> second)
 /// Goes on when the deadline has passed, or when it has begun and that is enough. `may_be_there`: the same request may
 /// have come before.
 backup_reply<backup_record> backup_publisher::begin_making(backup_record about, making how, spared_backups spared,
+                                                           std::optional<std::vector<std::string>> collections,
                                                            bool may_be_there, int deadline_ms, bool begun_is_enough) {
   if (may_be_there)
     if (auto made = co_await catalog_.find_made(about.user, about.id)) co_return made;
@@ -34,10 +36,13 @@ backup_reply<backup_record> backup_publisher::begin_making(backup_record about, 
   }
   if (may_be_there)
     if (auto made = co_await catalog_.find_made(about.user, about.id)) co_return made;
-  if (const auto room = co_await retention_.check_room(about.user, spared); !room) co_return room.error();
+  if (!is_snapshot_backup(about)) {
+    const auto room = co_await retention_.check_room(about.user, std::move(collections), spared);
+    if (!room) co_return room.error();
+  }
   const auto who = co_await with_.grants.grant(about.user);
   if (!who) co_return who.error();
-  about.created_ms = with_.node.time.unix_ms();
+  if (about.created_ms == 0) about.created_ms = with_.node.time.unix_ms();
   about.status = backup_status::creating;
   catalog_.add_pending(about);
   const auto waiting = std::make_shared<answers<backup_record>>(1);
@@ -120,7 +125,8 @@ backup_reply<backup_record> backup_publisher::keep_file(backup_record about, fil
   about.status = backup_status::active;
   if (with_.remote) about.remote = backup_remote::pending;
   auto publish = [this, &about, &mine] { return with_.folder.publish(mine.part, about); };
-  auto placing = run_both(run_blocking(with_.node.rt, publish), catalog_.hold(about.user, about.bytes));
+  auto placing = run_both(run_blocking(with_.node.rt, publish),
+                          catalog_.hold(about.user, about.bytes, !is_snapshot_backup(about)));
   if (const auto placed = co_await std::move(placing); !placed) co_return placed.error();
   if (with_.others) {
     about.nodes = {with_.others->self()};

@@ -21,7 +21,9 @@ class backup_publisher {
                    backup_offsite& offsite)
       : with_(with), catalog_(catalog), journal_(journal), retention_(retention), offsite_(offsite) {}
 
-  backup_reply<backup_record> begin_making(backup_record about, making how, spared_backups spared, bool may_be_there,
+  /// `collections`: those that it is known to hold; none: all.
+  backup_reply<backup_record> begin_making(backup_record about, making how, spared_backups spared,
+                                           std::optional<std::vector<std::string>> collections, bool may_be_there,
                                            int deadline_ms, bool begun_is_enough);
   backup_reply<backup_record> finish_job(backup_record about, result<file_facts> facts, backup_work& mine,
                                          backup_job& job);

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "actors/backup/snapshot_backups.hpp"
 #include "base/log.hpp"
+#include "storage/apply/account.hpp"
 #include "storage/log/operation.hpp"
 
 namespace waggle {
@@ -26,7 +28,7 @@ backup_reply<void> backup_retention::forget(const backup_record& backup) {
   co_return result<void>();
 }
 
-backup_reply<void> backup_retention::remove(tenant_id user, std::string id) {
+backup_reply<void> backup_retention::remove(tenant_id user, std::string id, bool spare_last) {
   const auto mine = co_await with_.jobs.claim(backup_slot(user), backup_slot_patience / 2);
   if (!mine) co_return backup_slot_taken();
   const auto backup = co_await catalog_.find(user, std::move(id));
@@ -37,52 +39,77 @@ backup_reply<void> backup_retention::remove(tenant_id user, std::string id) {
   if (above != all->end())
     co_return failure(ec::conflict,
                       "Backup " + above->id + " is an incremental backup based on this one; delete it first");
+  if (spare_last) {
+    const auto now = co_await take_survey(user);
+    if (!now) co_return now.error();
+    if (plan_retention(now->backups, now->rules).last.contains(backup->id))
+      co_return failure(ec::conflict, "Backup " + backup->id + " is the last backup of a collection");
+  }
   if (const auto gone = co_await forget(*backup); !gone) co_return gone;
   co_return co_await catalog_.hold(user, 0);
 }
 
-backup_reply<void> backup_retention::check_room(tenant_id user, const spared_backups& spared) {
-  if (spared.empty() || with_.backup.per_user_max == 0) co_return result<void>();
-  const auto all = co_await catalog_.list(user);
+backup_reply<backup_retention::survey> backup_retention::take_survey(tenant_id user) {
+  auto all = co_await catalog_.list(user);
   if (!all) co_return all.error();
-  std::size_t place = 1;  // the new one's
-  for (const auto& one : *all)
-    if (one.status != backup_status::failed && ++place > with_.backup.per_user_max && spared.contains(one.id))
-      co_return failure(ec::forbidden,
-                        "backup.max_backups_per_user is reached, and this key may not delete the backup that would be "
-                        "replaced; use a key that may");
+  survey now;
+  now.backups = std::move(*all);
+  std::erase_if(now.backups, [](const backup_record& one) {
+    return one.status == backup_status::failed || is_snapshot_backup(one);
+  });
+  now.rules.count_max = with_.backup.per_user_max;
+  if (with_.backup.age_hours_max != 0)
+    now.rules.oldest_ms = with_.node.time.unix_ms() - with_.backup.age_hours_max * 3'600'000;
+  if (now.backups.empty()) co_return now;
+  const auto who = co_await with_.grants.grant(user);
+  if (!who) co_return who.error();
+  auto read = [this, &who] { return collections_of(write_overlay(with_.node.kv), tenant_keyspace(*who)); };
+  const auto collections = co_await run_blocking(with_.node.rt, read);
+  if (!collections) co_return collections.error();
+  for (const auto& one : *collections) now.rules.collections.insert(one.config.name);
+  co_return now;
+}
+
+backup_reply<void> backup_retention::check_room(tenant_id user, std::optional<std::vector<std::string>> collections,
+                                                const spared_backups& spared) {
+  if (with_.backup.per_user_max == 0) co_return result<void>();
+  auto now = co_await take_survey(user);
+  if (!now) co_return now.error();
+  auto& [backups, rules] = *now;
+  if (backups.size() < rules.count_max) co_return result<void>();
+  backup_record coming;
+  coming.id = "new";
+  coming.collections = collections.value_or(std::vector(rules.collections.begin(), rules.collections.end()));
+  backups.insert(backups.begin(), std::move(coming));
+  const auto plan = plan_retention(backups, rules);
+  // What an upload holds is not known yet, so the last backups among the older ones may cease to be that.
+  const auto in_doubt =
+      plan.expired.empty() ? rules.count_max : static_cast<std::size_t>(plan.expired.front() - backups.data());
+  if (std::ranges::any_of(std::span(backups).subspan(in_doubt),
+                          [&](const auto& one) { return spared.contains(one.id); }))
+    co_return failure(ec::forbidden,
+                      "backup.max_backups_per_user is reached, and this key may not delete the backup that would be "
+                      "replaced; use a key that may");
+  if (plan.last.size() > rules.count_max)
+    co_return failure(ec::conflict,
+                      "backup.max_backups_per_user (" + std::to_string(rules.count_max) +
+                          ") is reached, and each backup is the last one of a collection; back up all collections "
+                          "at once, or delete a backup");
   co_return result<void>();
 }
 
-/// Those that are too many or too old, but never the newest one, nor the newest that is whole.
 boost::asio::awaitable<void> backup_retention::retire(tenant_id user, std::string but) {
-  const auto all = co_await catalog_.list(user);
-  if (!all) co_return;
-  const auto oldest_ms =
-      with_.backup.age_hours_max == 0 ? 0 : with_.node.time.unix_ms() - with_.backup.age_hours_max * 3'600'000;
-  std::multiset<std::string> needed;  // by others that add to them; those are newer, and go first
-  for (const auto& one : *all) needed.insert(one.base_id);
-  std::size_t kept = but.empty() ? 0 : 1;
-  const auto whole = std::ranges::find(*all, backup_status::active, &backup_record::status);
-  // It may have the only copy of vectors that the later ones left out.
-  const auto complete = std::ranges::find_if(
-      *all, [](const backup_record& one) { return one.status == backup_status::active && one.lost_points.empty(); });
-  if (complete != all->end()) needed.insert(complete->id);
+  auto now = co_await take_survey(user);
+  if (!now) co_return;
+  const auto plan = plan_retention(now->backups, now->rules);
   bool forgotten = false;
-  for (const auto& one : *all) {
-    if (one.id == but || one.status == backup_status::failed) continue;
-    const bool too_many = with_.backup.per_user_max > 0 && kept >= with_.backup.per_user_max;
-    if (kept == 0 || (whole != all->end() && one.id == whole->id) || needed.contains(one.id) ||
-        (!too_many && one.created_ms >= oldest_ms)) {
-      ++kept;
-      continue;
-    }
-    if (const auto gone = co_await forget(one); !gone) continue;
+  for (const auto* one : plan.expired) {
+    if (one->id == but) continue;                               // a consolidated backup is as old as its contents
+    if (const auto gone = co_await forget(*one); !gone) break;  // those that follow may be its bases
     forgotten = true;
-    needed.erase(needed.find(one.base_id));
-    with_.when_removed(user, one.id);
+    with_.when_removed(user, one->id);
     log_event(log_level::info, "backups", "an old backup was deleted",
-              {{"tenant", to_string(user)}, {"backup", one.id}});
+              {{"tenant", to_string(user)}, {"backup", one->id}});
   }
   if (forgotten) static_cast<void>(co_await catalog_.hold(user, 0));
 }

@@ -187,7 +187,7 @@ boost::asio::awaitable<std::optional<backup_schedules::ending>> backup_schedules
   co_return out;
 }
 
-/// Those beyond `keep` go; one that others add to goes with them. What is gone is forgotten.
+/// Those beyond `keep` go, but for the last backup of a collection; one that others add to goes with them. What is gone is forgotten.
 boost::asio::awaitable<void> backup_schedules::thin_out(tenant_id user) {
   auto one = co_await find(user);
   if (!one || !*one) co_return;
@@ -198,7 +198,7 @@ boost::asio::awaitable<void> backup_schedules::thin_out(tenant_id user) {
   for (const auto& id : schedule.made) {
     if (std::ranges::find(*all, id, &backup_record::id) == all->end()) continue;
     if (schedule.keep > 0 && left.size() >= schedule.keep) {
-      const auto gone = co_await retention_.remove(user, id);
+      const auto gone = co_await retention_.remove(user, id, true);
       if (gone) {
         with_.when_removed(user, id);
         continue;

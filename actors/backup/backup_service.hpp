@@ -4,7 +4,7 @@
 #include "actors/backup/backup_restore.hpp"
 #include "actors/backup/backup_schedules.hpp"
 #include "actors/backup/backup_upkeep.hpp"
-#include "actors/backup/snapshot_files.hpp"
+#include "actors/backup/snapshot_backups.hpp"
 
 namespace waggle {
 
@@ -33,6 +33,7 @@ class backup_service {
   backup_uploads uploads{with_, catalog, files, journal, publisher};
   backup_restorer restorer{with_, catalog, files, journal};
   snapshot_files snapshots{with_, journal};
+  snapshot_backups archive{{with_, catalog, journal, files, retention, publisher, restorer, snapshots}};
   backup_schedules schedules{with_, catalog, journal, creator, retention};
   backup_resumer resumer{with_, creator, restorer};
   backup_upkeep upkeep{with_, catalog, files, journal, retention, uploads, resumer};

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/backup/snapshot_backups.hpp"
 #include "base/log.hpp"
 #include "storage/apply/account.hpp"
 
@@ -178,10 +179,11 @@ backup_reply<std::shared_ptr<void>> backup_upkeep::end_all(tenant_context who, b
   if (const auto freed = co_await catalog_.hold_upload(user, no_upload, 0); !done(freed)) co_return freed.error();
   if (const auto ended = co_await journal_.end_job(user, std::nullopt, nullptr, nullptr); !ended) co_return ended.error();
   if (const auto forgotten = co_await journal_.forget_jobs(user); !forgotten) co_return forgotten.error();
-  if (!delete_them) co_return mine;
-  const auto all = co_await catalog_.list(user);
+  auto all = co_await catalog_.list(user);
   if (!all) co_return all.error();
-  if (!all->empty())
+  if (!delete_them) std::erase_if(*all, [](const backup_record& one) { return !is_snapshot_backup(one); });
+  if (!delete_them && all->empty()) co_return mine;
+  if (delete_them && !all->empty())
     if (const auto recorded = co_await record(all->size()); !recorded) co_return recorded.error();
   if (const bool leads = co_await journal_.still_leads(user); !leads) co_return another_leads();  // else these may have been made since
   for (const auto& one : *all)

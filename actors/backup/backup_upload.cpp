@@ -54,7 +54,8 @@ backup_reply<std::optional<backup_record>> backup_uploads::upload(tenant_id user
   making how = [this, checksum = std::move(wish.checksum), mine = std::move(mine)](backup_record what, backup_work& work, begun_answer begun) {
     return take_in(std::move(what), checksum, work, std::move(begun));
   };
-  auto made = co_await publisher_.begin_making(std::move(about), std::move(how), std::move(wish.spared), in_pieces, deadline_ms, begun_is_enough);
+  std::optional<std::vector<std::string>> not_known_yet(std::in_place);
+  auto made = co_await publisher_.begin_making(std::move(about), std::move(how), std::move(wish.spared), std::move(not_known_yet), in_pieces, deadline_ms, begun_is_enough);
   if (!made) co_return made.error();
   co_return std::move(*made);
 }

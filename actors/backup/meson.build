@@ -8,7 +8,8 @@ backups_lib = static_library('waggle_backups',
     'backup_offsite.cpp', 'backup_publisher.cpp', 'backup_restore.cpp', 'backup_threads.cpp', 'backup_upkeep.cpp',
     'graph_source.cpp', 'native_chain.cpp', 'remote_copies.cpp', 'tenant_entries.cpp']),
   custom_target(kwargs: async_unit, output: 'snapshot_files.unity.cpp', input: [
-    'abandoned_staging.cpp', 'snapshot_carrier.cpp', 'snapshot_files.cpp', 'staged_graph.cpp']),
+    'abandoned_staging.cpp', 'retention_plan.cpp', 'snapshot_backups.cpp', 'snapshot_carrier.cpp', 'snapshot_files.cpp',
+    'snapshot_listing.cpp', 'staged_graph.cpp']),
   custom_target(kwargs: async_unit, output: 'resumer.unity.cpp', input: ['backup_resumer.cpp', 'suspended_job.cpp']),
   custom_target(kwargs: async_unit, output: 'encryption.unity.cpp', input: ['encrypted_bucket.cpp', 'key_rotation.cpp']),
   override_options: cold_code, include_directories: root_inc, dependencies: backups_deps)

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/backup/snapshot_listing.hpp"
 #include "actors/data/collection_reader.hpp"
 #include "actors/runtime/async_event.hpp"
 #include "storage/apply/preconditions.hpp"
@@ -84,37 +85,13 @@ class snapshot_importer {
 
 }  // namespace
 
-struct snapshot_carrier::source {
-  observed_collection seen;
-  std::shared_ptr<const shard_line> line = nullptr;
-  std::vector<snapshot_record> snapshots = {};
-};
-
-result<snapshot_carrier::source> snapshot_carrier::open_source() const {
-  const auto& node = with_.node;
-  // The digest is read first, so a snapshot that the list misses fails the swap.
-  auto seen = observe_collection(write_overlay(node.kv), tenant_keyspace(who_), name_);
-  if (!seen) return seen.error();
-  source from{std::move(*seen)};
-  // Shards that have reported no snapshot are not asked: they may be lost, which is a reason to restore.
-  if (from.seen.unchanged.snapshots.empty() || from.seen.record->config.name != name_) return from;
-  auto line = line_to(node, *from.seen.record);
-  if (!line) return would_lose_snapshots("they cannot be read (" + line.error().message + ")");
-  from.line = std::move(*line);
-  const collection_reader reader(std::make_shared<const collection_record>(*from.seen.record), node.kv, node.time, {});
-  auto listed = from.line ? reader.over(from.line)->snapshots() : reader.snapshots();
-  if (!listed) return listed.error();
-  from.snapshots = std::move(*listed);
-  return from;
-}
-
 backup_reply<void> snapshot_carrier::catch_up() {
   constexpr int attempts_max = 8;
   std::chrono::milliseconds pause(100);
   for (int attempt = 1;; ++attempt, pause *= 2) {
-    auto open = [this] { return open_source(); };
+    auto open = [this] { return list_stored_snapshots(with_.node, who_, name_); };
     const auto from = co_await with_.threads.run(who_.tenant(), small_read, open, stop_);
-    if (!from) co_return from.error();
+    if (!from) co_return from.error().code == ec::conflict ? would_lose_snapshots(from.error().message) : from.error();
     digest_ = from->seen.unchanged.snapshots;
     const auto copied = co_await copy_missing(*from);
     // NOT_READY: a snapshot is still being made, or was deleted while it was read.
@@ -123,7 +100,7 @@ backup_reply<void> snapshot_carrier::catch_up() {
   }
 }
 
-backup_reply<void> snapshot_carrier::copy_missing(const source& from) {
+backup_reply<void> snapshot_carrier::copy_missing(const stored_snapshots& from) {
   if (!from.snapshots.empty() && !with_.node.all_speak(format_gate::release_0_3))
     co_return would_lose_snapshots("they can be kept only after `wagglectl upgrade finalize`");
   const auto before = copies_;
@@ -140,7 +117,7 @@ backup_reply<void> snapshot_carrier::copy_missing(const source& from) {
   co_return result<void>();
 }
 
-backup_reply<void> snapshot_carrier::copy(const source& from, const snapshot_record& snapshot) {
+backup_reply<void> snapshot_carrier::copy(const stored_snapshots& from, const snapshot_record& snapshot) {
   const collection_store store(with_.node.kv, nullptr, *from.seen.record, from.line);
   snapshot_importer importer(snapshot_cursor(who_, *from.seen.record, snapshot), snapshot, staged_.config);
   while (!importer.finished()) {

@@ -9,6 +9,8 @@
 
 namespace waggle {
 
+struct stored_snapshots;
+
 class snapshot_carrier {
  public:
   /// `name`: of the collection to replace, which need not exist.
@@ -23,11 +25,8 @@ class snapshot_carrier {
   std::size_t carried() const { return copies_.size(); }
 
  private:
-  struct source;
-  /// Blocking.
-  result<source> open_source() const;
-  backup_reply<void> copy_missing(const source& from);
-  backup_reply<void> copy(const source& from, const snapshot_record& snapshot);
+  backup_reply<void> copy_missing(const stored_snapshots& from);
+  backup_reply<void> copy(const stored_snapshots& from, const snapshot_record& snapshot);
   backup_reply<void> remove(std::string id);
 
   backup_context& with_;

@@ -21,6 +21,7 @@
 namespace waggle {
 
 class offload_access;
+class snapshot_archive;
 class tenant_graph;
 class tenant_roll;
 struct directory_handle;
@@ -40,6 +41,10 @@ class database {
   void reach_shards_by(spread_access& spread) { spread_ = &spread; }
   /// Before the first request.
   void reach_bucket_by(offload_access& offloads) { offloads_ = &offloads; }
+  /// Before the first request.
+  void archive_snapshots_in(snapshot_archive& archive) { archive_ = &archive; }
+  /// Null without backup.enabled.
+  snapshot_archive* archive() const { return archive_; }
 
   runtime& rt() const { return rt_; }
   const embedder& providers() const { return embeddings_; }
@@ -192,6 +197,7 @@ class database {
   std::shared_ptr<write_pressure> pressure_;
   spread_access* spread_ = nullptr;
   offload_access* offloads_ = nullptr;
+  snapshot_archive* archive_ = nullptr;
 };
 
 }  // namespace waggle

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/operations/archived_snapshots.hpp"
 #include "actors/operations/shard_questions.hpp"
 #include "actors/operations/vector_source.hpp"
 #include "actors/operations/write_support.hpp"
@@ -28,6 +29,18 @@ reply<std::vector<snapshot_record>> snapshots_of(context& c, const std::string& 
   co_return co_await list_snapshots(c, **reader);
 }
 
+/// PRECONDITION_FAILED unless it has the snapshots that `kept` names.
+reply<write_outcome> delete_with_snapshots(context& c, std::string name, precondition_op kept, std::string_view step) {
+  auto command = command_of(c, delete_collection_op{}, step);
+  if (c.db.all_speak(format_gate::release_0_3)) {
+    command->ops.emplace(command->ops.begin(), std::move(kept));
+  } else if (kept.snapshots.empty()) {
+    const auto present = co_await snapshots_of(c, name);
+    if (present && !present->empty()) co_return failure(ec::precondition_failed);
+  }
+  co_return co_await c.db.write(c.scope, std::move(name), std::move(command));
+}
+
 }  // namespace
 
 reply<write_outcome> create_collection(context& c, wanted_collection& wanted) {
@@ -52,7 +65,21 @@ reply<write_outcome> create_collection(context& c, wanted_collection& wanted) {
 }
 
 reply<write_outcome> delete_collection(context& c, const std::string& name) {
-  return c.db.write(c.scope, name, command_of(c, delete_collection_op{}));
+  result<precondition_op> kept = precondition_op{};
+  auto done = co_await delete_with_snapshots(c, name, *kept, "");
+  if (done) co_return done;
+  // A repeated request may have succeeded at its second step.
+  const bool may_be_repeated = done.error().code == ec::collection_not_found && !c.scope.request_key().empty();
+  if (done.error().code == ec::precondition_failed)
+    kept = co_await archive_snapshots(c, name);
+  else if (!may_be_repeated)
+    co_return done;
+  if (!kept) co_return kept.error();
+  done = co_await delete_with_snapshots(c, name, *kept, "archived");
+  if (done || done.error().code != ec::precondition_failed) co_return done;
+  co_return failure(ec::conflict,
+                    "Collection '" + name +
+                        "' is not deleted, because its snapshots changed while they were saved; send a new request");
 }
 
 reply<write_outcome> alter_collection(context& c, const std::string& name, operation change, std::string_view step) {
@@ -182,8 +209,13 @@ reply<std::vector<snapshot_record>> list_snapshots(context& c, const collection_
 reply<void> delete_snapshot(context& c, const std::string& name, const std::string& id) {
   constexpr std::uint32_t deletes_since = 12;  // peer_wire::speaks
   if (auto known = all_know_newest_operations(c, deletes_since); !known) co_return known.error();
+  const auto archived = co_await find_archived_snapshot(c, name, id);
+  if (!archived) co_return archived.error();
   auto command = command_of(c, delete_snapshot_op{id});
   const auto done = co_await c.db.write(c.scope, name, std::move(command));
+  // An interrupted deletion of the collection leaves the snapshot in both places.
+  if (*archived && (done || done.error().code == ec::collection_not_found))
+    co_return co_await c.db.archive()->remove(**archived);
   if (!done) co_return done.error();
   if (std::ranges::count(done->items, ec::ok, &item_outcome::code) == 0) co_return failure(ec::snapshot_not_found);
   co_return result<void>();
@@ -219,6 +251,16 @@ reply<snapshot_record> create_snapshot(context& c, const std::string& name) {
 reply<write_outcome> restore_snapshot(context& c, const std::string& name, const std::string& id,
                                       const precondition_op* only_if) {
   const auto list = co_await snapshots_of(c, name);
+  if (list ? std::ranges::count(*list, id, &snapshot_record::id) == 0 : list.error().code == ec::collection_not_found) {
+    constexpr int answer_ms = 100;
+    const auto archived = co_await find_archived_snapshot(c, name, id);
+    if (!archived) co_return archived.error();
+    if (*archived && only_if == nullptr) {
+      const auto restored = co_await c.db.archive()->restore(**archived, c.scope.deadline_ms() - answer_ms);
+      if (!restored) co_return restored.error();
+      co_return write_outcome();
+    }
+  }
   if (!list) co_return list.error();
   const auto snapshot = std::ranges::find(*list, id, &snapshot_record::id);
   // Of shards in several groups some may have it and others not. Those that have must not go back alone.

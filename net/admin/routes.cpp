@@ -87,7 +87,7 @@ constinit const route_group<tenant_backup_context> backup_routes = {
     {"GET", "/hub/backups", needs::read, "backup.list", list_backups, "List a tenant's backups", ""},
     {"POST", "/hub/backups", needs::write, "backup.create", create_backup, "Create a backup", R"({"name":"daily","collections":["docs"]})"},
     {"GET", "/hub/backups/{id}", needs::read, "backup.get", get_backup, "Describe a backup", ""},
-    {"DELETE", "/hub/backups/{id}", needs::manage, "backup.delete", delete_backup, "Delete a backup", ""},
+    {"DELETE", "/hub/backups/{id}", needs::tenant_admin, "backup.delete", delete_backup, "Delete a backup", ""},
     {"GET", "/hub/backups/{id}/download", needs::read, "backup.download", download_backup, "Download a backup", ""},
     {"POST", "/hub/backups/{id}/verify", needs::read, "backup.verify", verify_backup, "Verify a backup's checksums", ""},
     {"POST", "/hub/backups/restore", needs::manage, "backup.restore", restore_backup, "Restore a backup or a point in time",

@@ -1,5 +1,6 @@
 #include "net/qdrant/snapshot_checksums.hpp"
 
+#include "actors/operations/archived_snapshots.hpp"
 #include "base/checksum.hpp"
 #include "base/crypto.hpp"
 #include "net/qdrant/snapshots.hpp"
@@ -65,12 +66,18 @@ boost::asio::awaitable<std::vector<std::string>> checksums_of(snapshot_file_cont
                                                               std::uint64_t bytes_max) {
   std::vector<std::string> all(snapshots.size());
   if (c.files == nullptr || snapshots.empty()) co_return all;
+  const auto archived = co_await ops::archived_snapshots(c, c.scope.path_value(0));
+  if (!archived) co_return all;
+  for (const auto& one : *archived)
+    for (std::size_t i = 0; i < snapshots.size(); ++i)
+      if (snapshots[i].id == one.snapshot.id) all[i] = one.file.checksum;
   const auto reader = co_await c.db.open(c.scope, c.scope.path_value(0), false);
   if (!reader) co_return all;
   const auto& record = (*reader)->record();
   const auto spare_ms = c.scope.deadline_ms() / 2;
   for (std::size_t i = 0; i < snapshots.size(); ++i) {
     const auto& snapshot = snapshots[i];
+    if (!all[i].empty()) continue;
     if (record.task && record.task->kind == task_kind::snapshot && record.task->snapshot == snapshot.id) continue;
     all[i] = c.checksums->find(record, snapshot);
     if (!all[i].empty() || snapshot.bytes > bytes_max) continue;

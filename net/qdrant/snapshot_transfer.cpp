@@ -3,6 +3,7 @@
 #include <cctype>
 
 #include "actors/backup/snapshot_files.hpp"
+#include "actors/operations/archived_snapshots.hpp"
 #include "actors/operations/collections.hpp"
 #include "net/qdrant/envelope.hpp"
 #include "net/qdrant/form_data.hpp"
@@ -72,6 +73,22 @@ reply<void> find_upload_target(snapshot_file_context& c, snapshot_upload& upload
   co_return result<void>();
 }
 
+reply<std::unique_ptr<snapshot_download>> open_snapshot_file(snapshot_file_context& c) {
+  const auto archived = co_await ops::find_archived_snapshot(c, c.scope.path_value(0), c.scope.path_value(1));
+  if (!archived) co_return archived.error();
+  if (*archived) co_return c.db.archive()->download(**archived);
+  const auto reader = co_await c.db.open(c.scope, c.scope.path_value(0), false);
+  if (!reader) co_return reader.error();
+  const auto stored = co_await ops::list_snapshots(c, **reader);
+  if (!stored) co_return stored.error();
+  const auto snapshot = std::ranges::find(*stored, c.scope.path_value(1), &snapshot_record::id);
+  if (snapshot == stored->end()) co_return failure(ec::snapshot_not_found);
+  const auto& record = (*reader)->record();
+  if (record.task && record.task->kind == task_kind::snapshot && record.task->snapshot == snapshot->id)
+    co_return failure(ec::not_ready, "The snapshot is still being made; retry");
+  co_return c.checksums->observe(c.files->download(c.scope.who(), record, *snapshot), record, *snapshot);
+}
+
 failure upload_failure(const std::string& name, const failure& why) {
   if (why.code != ec::precondition_failed) return why;
   return failure(ec::conflict, "Collection '" + name + "' was written to during the upload, and is not replaced; " +
@@ -91,20 +108,14 @@ result<std::string> read_checksum(std::string_view given) {
 
 answer download_snapshot(snapshot_file_context& c) {
   if (c.files == nullptr) co_return snapshot_files_off();
-  const auto reader = co_await c.db.open(c.scope, c.scope.path_value(0), false);
-  if (!reader) co_return reader.error();
-  const auto stored = co_await ops::list_snapshots(c, **reader);
-  if (!stored) co_return stored.error();
-  const auto snapshot = std::ranges::find(*stored, c.scope.path_value(1), &snapshot_record::id);
-  if (snapshot == stored->end()) co_return failure(ec::snapshot_not_found);
-  const auto& record = (*reader)->record();
-  if (record.task && record.task->kind == task_kind::snapshot && record.task->snapshot == snapshot->id)
-    co_return failure(ec::not_ready, "The snapshot is still being made; retry");
-  const auto file = c.checksums->observe(c.files->download(c.scope.who(), record, *snapshot), record, *snapshot);
+  const auto opened = co_await open_snapshot_file(c);
+  if (!opened) co_return opened.error();
+  const auto& file = *opened;
   auto piece = co_await file->next_piece();
   if (!piece) co_return piece.error();
   auto response = rest::text_response(std::move(*piece), 200, "application/octet-stream");
-  response.headers.push_back({"Content-Disposition", "attachment; filename=\"" + snapshot->id + ".snapshot\""});
+  response.headers.push_back(
+      {"Content-Disposition", "attachment; filename=\"" + c.scope.path_value(1) + ".snapshot\""});
   if (file->finished()) co_return response;
   piece = co_await stream_snapshot(c, *file, std::move(response));
   if (!piece) co_return piece.error();

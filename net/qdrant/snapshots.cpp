@@ -1,6 +1,7 @@
 // Snapshots, as the native routes make them and bring them back.
 #include "net/qdrant/snapshots.hpp"
 
+#include "actors/operations/archived_snapshots.hpp"
 #include "actors/operations/collections.hpp"
 #include "base/clock.hpp"
 #include "net/qdrant/envelope.hpp"
@@ -15,9 +16,9 @@ rest::operation_call snapshot_call(rest::handler_context& c, std::string_view me
 }
 
 reply<std::vector<snapshot_record>> snapshots_of(rest::handler_context& c) {
-  const auto reader = co_await c.db.open_catalog(c.scope, c.scope.path_value(0));
-  if (!reader) co_return reader.error();
-  co_return co_await ops::list_snapshots(c, **reader);
+  auto all = co_await ops::all_snapshots(c, c.scope.path_value(0));
+  if (!all) co_return all.error();
+  co_return std::move(all->snapshots);
 }
 
 void write_snapshot(json_writer& w, const snapshot_record& snapshot, const std::string& checksum) {

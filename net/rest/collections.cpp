@@ -1,6 +1,7 @@
 // Collections: list, create, read, change, delete, rename, snapshots (contract rest.md §3).
 #include <algorithm>
 
+#include "actors/operations/archived_snapshots.hpp"
 #include "actors/operations/collections.hpp"
 #include "base/limits.hpp"
 #include "net/rest/collection_calls.hpp"
@@ -228,19 +229,16 @@ answer create_snapshot(handler_context& c) {
 }
 
 answer list_snapshots(handler_context& c) {
-  auto reader = co_await c.db.open_catalog(c.scope, c.scope.path_value(0));
-  if (!reader) co_return reader.error();
-  std::vector<std::string> incomplete;
-  auto list = co_await ops::list_snapshots(c, **reader, &incomplete);
-  if (!list) co_return list.error();
-  const auto& name = (*reader)->record().config.name;
+  const auto all = co_await ops::all_snapshots(c, c.scope.path_value(0));
+  if (!all) co_return all.error();
+  const auto& [name, list, incomplete] = *all;
   std::string out;
   json_writer w(out);
   w.begin_object().member("collection", name).key("snapshots").begin_array();
-  for (const auto& s : *list) write_snapshot(w, s, name);
+  for (const auto& s : list) write_snapshot(w, s, name);
   if (!incomplete.empty()) w.end_array().key("incomplete").begin_array();
   for (const auto& id : incomplete) w.begin_object().member("id", id).end_object();
-  w.end_array().member("total", list->size()).end_object();
+  w.end_array().member("total", list.size()).end_object();
   co_return json_response(std::move(out));
 }
 

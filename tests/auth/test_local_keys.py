@@ -379,6 +379,17 @@ def test_identity_is_recorded(world):
     assert key["api_key"].rsplit("_", 1)[1] not in everything and "a wrong password" not in everything
 
 
+def test_a_key_with_scopes_finds_no_snapshot_of_another_deleted_collection(world):
+    root = world.key_client(permissions=["ADMIN"])
+    root.ok("POST", "/collections", {"name": "secret", "dimension": 2})
+    path = "/collections/secret/snapshots/" + root.ok("POST", "/collections/secret/snapshot")["id"]
+    root.ok("DELETE", "/collections/secret")
+    limited = world.key_client(permissions=["READ_WRITE"], scopes=[{"collection": "open", "permissions": ["READ_WRITE"]}])
+    for request in (("GET", "/collections/secret/snapshots"), ("GET", f"/qdrant{path}"), ("POST", f"{path}/restore"), ("DELETE", path)):
+        assert limited.request(*request).code == "COLLECTION_NOT_FOUND"
+    root.ok("POST", f"{path}/restore")
+
+
 def test_a_key_with_scopes_pushes_out_no_backup_that_it_does_not_see(world):
     root = world.key_client(permissions=["ADMIN"])
     for name in ("open", "secret"):

@@ -77,7 +77,7 @@ def test_a_large_snapshot_follows_into_other_shards_and_is_billed_once(node, cli
     snapshot_files.fill_large(api, default_rng(1), shards=3)
     api.ok("PUT", "/collections/docs/index", {"field_name": "n", "field_schema": "integer"})
     points, snapshot = snapshot_files.all_points(api), take_snapshot(client)
-    assert "1 snapshots were kept" in ctl("backup", "restore", backup["id"], "--overwrite")
+    assert "1 snapshots were kept" in ctl("backup", "restore", backup["id"], "--overwrite", "--yes")
     assert snapshot_files.all_points(api) == []
     client.ok("POST", f"/collections/docs/snapshots/{snapshot}/restore")
     assert snapshot_files.all_points(api) == points
@@ -133,6 +133,7 @@ def test_a_vector_is_not_dropped_behind_a_snapshot(node, client, vector):
             assert client.ok("GET", "/collections/docs")["updated_at"] <= snapshots(client)[0]["created_at"]
         else:
             assert dropped.status == 409 and snapshot_files.all_points(api)[0]["vector"] == {vector: [1, 2]}
+        client.ok("DELETE", f"/collections/docs/snapshots/{snapshots(client)[0]['id']}")
         api.ok("DELETE", "/collections/docs")
 
 

@@ -176,6 +176,11 @@ def test_writes(twins):
         client.ok("POST", f"/collections/{name}/snapshots/{made['id']}/restore")
     assert points_of(client, "far_off") == before
     assert twins("DELETE", "/collections/@")["vectors_deleted"] == 399
+    client.ok("POST", f"/collections/far_off/snapshots/{snapshots['far_off']['id']}/restore")
+    assert points_of(client, "far_off") == before
+    client.ok("DELETE", "/collections/far_off")
+    for name, made in snapshots.items():
+        client.ok("DELETE", f"/collections/{name}/snapshots/{made['id']}")
     for name in ("at_home2", "far_off2"):
         client.ok("DELETE", f"/collections/{name}")
     used = client.ok("GET", "/cluster/usage")

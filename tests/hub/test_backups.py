@@ -116,6 +116,9 @@ def test_permissions(world):
         assert reader.request(method, path, body).code == "FORBIDDEN"
     agent = world.client(world.hub.key(world.users["acme"], "MCP"))
     assert agent.get("/hub/backups").code == "FORBIDDEN"
+    writer = world.client(world.hub.key(world.users["acme"], "READ_WRITE"))
+    assert writer.delete(f"/hub/backups/{made['id']}").code == "FORBIDDEN"
+    world.client(world.hub.key(world.users["acme"], "ADMIN")).ok("DELETE", f"/hub/backups/{made['id']}")
 
 
 def test_asleep_and_apart(start_world):

@@ -39,6 +39,7 @@ result<void> node::open_backups() {
       cluster_->rpc.get(), tenancy_->s3.get(), config, bounds, when_removed, when_run, [this] { return known_.restoring.on(); },
       std::bind_front(&ended_points::spare, tenancy_->expiry.get())});
   auto* backups = tenancy_->backups.get();
+  data_->db->archive_snapshots_in(backups->archive);
   if (card_) cluster_->listener->answer_about_backups(std::bind_front(&backup_service::answer, backups));
   if (tenancy_->s3) state_.bucket_failing = [backups] { return backups->offsite.bucket_failures() > 0; };
   tenancy_->keeper->end_backups_by(std::bind_front(&backup_service::end_all, backups));

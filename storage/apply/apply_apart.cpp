@@ -71,7 +71,9 @@ result<void> state_machine::write_apart(transaction& tx, const std::vector<tenan
   std::vector<tenant_id> lost;
   for (auto& [owner, part] : parts.own) {
     part.put(meta, tenant_keyspace::of_verified_owner(owner).applied_record(), tenant_keyspace::be64(last.value));
-    const auto written = kv_.write(part, kv_sync::no);
+    // A database without an account continues from the mirror, as after an erasure. So the mirror must not get ahead of it.
+    const bool first_account = tx.tenant_places[owner].lacks_account && std::ranges::count(done.accounts, owner, &account_change::owner) != 0;
+    const auto written = kv_.write(part, first_account ? kv_sync::yes : kv_sync::no);
     if (!written && written.error().code != ec::tenant_unavailable) return written;
     if (!written) lost.push_back(owner);
   }

@@ -46,6 +46,9 @@ result<state_machine::transaction::tenant_place*> state_machine::transaction::pl
   found.applied = shared_applied;
   if (!owner.is_nil()) {
     found.applied = {};
+    const auto account = overlay.get(kv_family::meta, tenant_keyspace::of_verified_owner(owner).tenant_record());
+    if (!account) return account.error();
+    found.lacks_account = !*account;
     for (const auto& key : {tenant_keyspace::of_verified_owner(owner).applied_record(), tenant_route::dropped_key(owner)}) {
       auto bytes = overlay.get(kv_family::meta, key);
       if (!bytes) return bytes.error();

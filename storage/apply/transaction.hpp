@@ -28,6 +28,7 @@ struct state_machine::transaction {
     log_index applied;     ///< its entries up to here are done
     group_totals counted;  ///< what the group's totals hold of it
     bool written = false;  ///< an entry of this batch changed it
+    bool lacks_account = false;  ///< its own database has none yet
   };
   result<tenant_place*> place(const tenant_id& owner);
 

@@ -269,7 +269,7 @@ result<bool> take_over(kv_store& own, const fs::path& data_dir, group_id group, 
   const auto tenants = copied_tenants::read(own, **copy, group, groups);
   if (!tenants) return goes_on ? result<bool>(tenants.error()) : unusable(tenants.error());
   if (!goes_on && tenants->copy_is_older()) return unusable(failure(ec::conflict, "A tenant was moved after the snapshot was taken"));
-  std::ofstream(begun) << "begun\n";
+  if (auto marked = write_file(begun, "begun\n"); !marked) return marked.error();
   if (auto replaced = replace_group(own, **copy, *tenants, follows->own_begin, give_up); !replaced) return replaced.error();
   remove_files_of(data_dir, std::cref(*tenants));
   return true;

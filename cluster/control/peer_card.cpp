@@ -12,6 +12,7 @@
 #include "base/json.hpp"
 #include "base/text_out.hpp"
 #include "cluster/control/identity_copies.hpp"
+#include "storage/kv/directory.hpp"
 #include "storage/seal/guard.hpp"
 #include "storage/seal/secret_file.hpp"
 
@@ -116,7 +117,7 @@ result<void> write_file(const std::filesystem::path& path, const std::string& te
   std::error_code failed;
   if (written) std::filesystem::rename(fresh, path, failed);
   if (!written || failed) return unusable(path, "can't be written");
-  return {};
+  return sync_directory(path.parent_path());
 }
 
 }  // namespace waggle

@@ -1,7 +1,6 @@
 #include "net/peers/join.hpp"
 
 #include <map>
-#include <sys/stat.h>
 
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/io_context.hpp>
@@ -14,6 +13,7 @@
 #include "base/log.hpp"
 #include "cluster/control/bootstrap_protocol.hpp"
 #include "cluster/control/node_secrets.hpp"
+#include "cluster/control/peer_card.hpp"
 #include "net/http/client.hpp"
 #include "net/peers/first_contact.hpp"
 #include "actors/protocol/peer_headers.hpp"
@@ -21,13 +21,7 @@
 namespace waggle {
 namespace {
 result<void> keep(const std::filesystem::path& file, const std::string& word) {
-  if (word.empty()) return {};
-  std::ofstream out(file);
-  ::chmod(file.c_str(), 0600);
-  out << word << '\n';
-  out.close();
-  if (out) return {};
-  return failure(ec::io_error, file.string() + " can't be written");
+  return word.empty() ? result<void>() : write_file(file, word + '\n');
 }
 
 result<void> keep_secret(const std::filesystem::path& file, const join_answer& answer) {

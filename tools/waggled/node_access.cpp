@@ -4,6 +4,7 @@
 
 #include "base/log.hpp"
 #include "base/uuid.hpp"
+#include "cluster/control/peer_card.hpp"
 #include "net/identity/hub_authenticator.hpp"
 #include "net/identity/local_authenticator.hpp"
 #include "net/identity/sdk_authenticator.hpp"
@@ -20,13 +21,8 @@ result<std::string> cluster_id_of(const std::string& data_dir) {
   std::array<std::uint8_t, 16> bytes;
   if (parse_uuid(id, bytes)) return id;
   id = new_uuid_v4();
-  std::ofstream out(path);
-  out << id << '\n';
-  out.close();
-  if (out) return id;
-  failure f(ec::io_error, path.string() + " can't be written");
-  f.log_text = f.message;
-  return f;
+  if (auto written = write_file(path, id + '\n'); !written) return written.error();
+  return id;
 }
 
 }  // namespace

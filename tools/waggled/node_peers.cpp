@@ -160,7 +160,7 @@ result<void> node::hear_peers() {
                                     std::filesystem::path(config_.data_dir) / "_node", card_->identity, state_.node_id,
                                     address_of(config_.cluster), state_.version, doubt_us, config_.cluster.replication_factor,
                                     [this] {
-                                      std::ofstream(std::filesystem::path(config_.data_dir) / "_node" / removed_mark) << "\n";
+                                      static_cast<void>(write_file(std::filesystem::path(config_.data_dir) / "_node" / removed_mark, "\n"));
                                       state_.ready = false;
                                       cluster_->forwarder->close();
                                       log_event(log_level::error, "cluster", "this node was removed from its cluster and no longer serves requests");

@@ -403,8 +403,8 @@ encoding encoding_for(const vector_space& stored, encoding of_default, std::span
 }
 
 result<void> segment::load(const std::string& path, byte_reader& stored_indexes) {
-  if (!paged_) checksums_ = std::make_shared<const row_checksums>(layout_);
   if (auto sound = segment_checker(*this, stored_indexes).run(); !sound) return sound;
+  if (!paged_) checksums_ = std::make_shared<const row_checksums>(*this, layout_, whole_, rows_in_whole_);
   const auto payload_of = [this](std::uint32_t number) {
     if (paged_) return paged_payload(number);
     checksums_->note_index_read();

@@ -90,9 +90,6 @@ std::vector<search_hit> ranking::take(bool vectors) {
     const auto& e = heap_[i];
     auto& hit = hits[i];
     hit.row = rows.read(parts_[e.part].rows(), e.row);
-    // Whoever writes the answer reads them next, one after the other.
-    __builtin_prefetch(hit.row.id.data());
-    __builtin_prefetch(hit.row.payload.data());
     hit.score = e.score;
     if (is_distance(measure_)) hit.distance = shown_distance(measure_, e.distance);
   }

@@ -5,8 +5,25 @@
 #include "base/work_limit.hpp"
 #include "base/work_refused.hpp"
 #include "storage/segment/paged_sections.hpp"
+#include "storage/segment/row_checksums.hpp"
 
 namespace waggle {
+
+void row_gatherer::expect(const row_run& run, std::size_t number) {
+  const auto row = run.keys(number);
+  if (const auto* file = run.file(); file != nullptr && file->paged() != nullptr) {
+    expected_[file].push_back(row.payload);
+    return;
+  }
+  __builtin_prefetch(row.id.data());
+  __builtin_prefetch(row.payload.data());
+}
+
+row_fields row_gatherer::read_mapped(const segment& file, std::size_t number) {
+  auto row = file.row(number);
+  if (!file.checksums().row_intact(number, row)) file.mapping().guard().mark_damaged();
+  return row;
+}
 
 row_fields row_gatherer::read_paged(const segment& file, std::size_t number) {
   work_limit::check();

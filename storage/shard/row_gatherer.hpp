@@ -1,6 +1,6 @@
 #pragma once
 // Reads the rows of one list of results. Those of paged segments are copies, so a long list is refused where the memory
-// budget has no room for it. One thread.
+// budget has no room for it. Those of mapped segments are verified, and damage is marked (ADR 0091). One thread.
 #include <cstdint>
 #include <map>
 #include <string_view>
@@ -18,17 +18,16 @@ class row_gatherer {
   // These may wait for the disk, within this thread's `work_limit`, and throw `work_refused`.
   row_fields read(const row_run& run, std::size_t number) {
     const auto* file = run.file();
-    return file != nullptr && file->paged() != nullptr ? read_paged(*file, number) : run.row(number);
+    if (file == nullptr) return run.row(number);
+    return file->paged() != nullptr ? read_paged(*file, number) : read_mapped(*file, number);
   }
-  /// Before `read`, in any order. The first `read` of a paged segment then asks the disk for all payloads at once.
-  void expect(const row_run& run, std::size_t number) {
-    const auto* file = run.file();
-    if (file != nullptr && file->paged() != nullptr) expected_[file].push_back(file->keys(number).payload);
-  }
+  /// Before `read`, in any order. All payloads are then on their way at once, from memory or from the disk.
+  void expect(const row_run& run, std::size_t number);
   /// `row` is one of `file` whose vectors are unread.
   void add_vectors(const segment& file, row_fields& row);
 
  private:
+  static row_fields read_mapped(const segment& file, std::size_t number);
   row_fields read_paged(const segment& file, std::size_t number);
   void count(const segment& file, std::uint64_t bytes);
 

@@ -4,6 +4,7 @@
 #include <map>
 
 #include "base/work_limit.hpp"
+#include "storage/segment/row_checksums.hpp"
 #include "storage/shard/row_gatherer.hpp"
 
 namespace waggle {
@@ -54,6 +55,10 @@ void read_vectors(std::span<found_row* const> rows) {
       work_limit::check();
       read_some(block, std::span(all).subspan(first, std::min(rows_at_once, all.size() - first)));
     }
+  }
+  for (const auto* found : rows) {
+    const auto* file = found->owner ? found->owner->file() : nullptr;
+    if (file && !file->paged() && !file->checksums().vectors_intact(found->row)) file->mapping().guard().mark_damaged();
   }
 }
 

@@ -10,18 +10,6 @@
 namespace waggle {
 namespace {
 
-bool found_rows_intact(const row_run& run, const std::vector<found_row>& page) {
-  const auto& file = *run.file();
-  std::vector<std::uint32_t> rows;
-  for (const auto& found : page) {
-    if (found.owner.get() != &run) continue;
-    const auto row = file.find(found.row.seq);
-    if (!row || file.row(*row).id.data() != found.row.id.data()) return false;
-    rows.push_back(static_cast<std::uint32_t>(*row));
-  }
-  return rows.empty() || file.checksums().rows_intact(rows);
-}
-
 bool tests_ids_or_vectors(const filter_clauses& clauses) {
   for (const auto* conditions : {&clauses.must, &clauses.should, &clauses.must_not, &clauses.min_should})
     for (const auto& condition : *conditions) {
@@ -76,8 +64,7 @@ result<std::vector<found_row>> verified_matching(shard_view::views shards, const
       const auto* file = part.rows->file();
       if (!file) continue;
       const bool is_verified = file->paged() != nullptr;  // block by block, as it was read
-      if (!is_verified &&
-          (!found_rows_intact(*part.rows, page) || (first_or_last && !hides_no_match(*file, accept, after_id.empty()))))
+      if (!is_verified && first_or_last && !hides_no_match(*file, accept, after_id.empty()))
         file->mapping().guard().mark_damaged();
       damaged = damaged || file->damaged();
     }

@@ -2,13 +2,15 @@
 
 import os
 import random
+import struct
+from functools import partial
 
 import pytest
 
 import shared_vectors
 from cluster_nodes import Cluster
 from qdrant_routes import Qdrant
-from scrubbing import DOCS, change_year, count, fill, overwrite, put, scrub, sections, segments, vector, where
+from scrubbing import DOCS, change_year, count, fill, flip, overwrite, put, scrub, sections, segments, vector, where
 
 RELOADED = "a loaded segment file is damaged"
 
@@ -70,6 +72,54 @@ def test_a_write_verifies_other_ids_only_if_it_reads_them(node):
     assert not node.logged(RELOADED)
     assert client.ok("POST", route, {"filter": {"must": [{"has_id": ["p2000"]}]}})["deleted"] == 1
     assert node.logged(RELOADED)
+
+
+NEAR_7 = {"vector": vector(7), "limit": 3, "params": {"exact": True}}
+SHOWN = {"with_payload": True, "with_vector": True}
+READS_OF_7 = {
+    "search": (f"{DOCS}/search", NEAR_7 | {"include_vectors": True}),
+    "query": (f"/qdrant{DOCS}/points/query", {"query": vector(7), "params": {"exact": True}} | SHOWN),
+    "scroll": (f"/qdrant{DOCS}/points/scroll", where("n", 7) | SHOWN),
+    "ordered": (f"/qdrant{DOCS}/points/scroll", {"order_by": "n"} | SHOWN),
+}
+
+
+def check_damage_is_never_returned(client, route, body, damage):
+    def read():
+        answer = client.post(route, body)
+        found = answer.json()
+        return answer.code if answer.status != 200 else found.get("results") or found["result"]
+
+    sound = read()
+    damage()
+    assert read() == "NOT_READY"
+    assert read() == sound
+
+
+@pytest.mark.parametrize("read", READS_OF_7)
+def test_a_changed_payload_id_or_vector_is_never_returned(node, read):
+    client = node.client()
+    fill(client)
+    for part in (b'5,"n":7', b"7p8p9", struct.pack("<16f", *vector(7))):
+        (path,) = segments(node)
+        check_damage_is_never_returned(client, *READS_OF_7[read], partial(flip, path, path.read_bytes().index(part)))
+        client.seal("docs")
+
+
+@pytest.mark.parametrize("name", ["dense", "tokens", "words"])
+def test_a_changed_named_vector_is_never_returned(node, name):
+    api = Qdrant(node.client())
+    dense = {"size": 2, "distance": "Dot"}
+    spaces = {"dense": dense, "tokens": dense | {"multivector_config": {"comparator": "max_sim"}}}
+    api.ok("PUT", DOCS, {"vectors": spaces, "sparse_vectors": {"words": {}}})
+    vectors = {"dense": [11, 12], "tokens": [[21, 22]], "words": {"indices": [1, 2], "values": [31, 32]}}
+    api.ok("PUT", f"{DOCS}/points", {"points": [{"id": 1, "vector": vectors}]})
+    api.client.seal("docs")
+    (path,) = segments(node)
+    first = {"dense": 11, "tokens": 21, "words": 31}[name]
+    damage = partial(flip, path, path.read_bytes().index(struct.pack("<2f", first, first + 1)))
+    query = {"query": [1, 1], "using": "dense"} | SHOWN
+    check_damage_is_never_returned(api.client, f"/qdrant{DOCS}/points/query", query, damage)
 
 
 def test_searches_see_what_a_read_recovered_from_parity(node):

@@ -4,6 +4,7 @@
 #include <limits>
 
 #include "base/codec.hpp"
+#include "storage/apply/late_changes.hpp"
 #include "storage/apply/records.hpp"
 #include "storage/apply/stored_point.hpp"
 #include "storage/apply/annex.hpp"
@@ -241,6 +242,7 @@ void history_writer::finish(std::int64_t time_ms, kept_history& kept) {
   if (kept.first == kept.next) kept.first_ms = kept.last_ms;
   auto key = keys_.change(kept.next++);
   now_.time_ms = kept.last_ms;
+  note_accepted_time(overlay_, owner_, now_, time_ms);
   now_.bytes += key.size();
   kept.bytes += now_.bytes;
   overlay_.put(points, std::move(key), encode_change(now_));
@@ -271,7 +273,7 @@ result<void> forget(write_overlay& overlay, const tenant_id& owner, const past_c
       overlay.erase_range(points, begin, end);
     }
   }
-  return {};
+  return forget_accepted_time(overlay, owner, change.position);
 }
 }  // namespace
 

@@ -61,7 +61,7 @@ void shard_builder::start(const shard_core& core, build_job next, const std::sha
   order_->job = std::make_unique<build_job>(std::move(next));
   auto build = [&node = node_, key = key_, ordered = order_, shard,
                 weak = std::weak_ptr<view_cell>(cell)](const std::atomic<bool>& cancelled) {
-    const auto job = ordered->claim();
+    auto job = ordered->claim();
     if (!job) return;
     const auto show_running = [&weak](bool runs) {
       if (const auto shown = weak.lock()) shown->set_build_runs(runs);
@@ -78,6 +78,7 @@ void shard_builder::start(const shard_core& core, build_job next, const std::sha
       keep_freed_pages(false);
     }
     finished_build done{job->target().range, job->kind(), std::move(outcome)};
+    job.reset();  // this thread may not run again for long, and must not keep the replaced files open meanwhile
     caf::anon_send(shard, segment_built{std::make_shared<finished_build>(std::move(done))});
   };
   node_.builds.submit(key_.owner, order_->unwanted.get_token(), std::move(build), bytes);

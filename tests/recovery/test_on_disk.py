@@ -104,7 +104,7 @@ def test_every_read_answers_as_in_memory(twins):
     for hit in api.ok("POST", "/collections/disk/points/query", {"query": {"sample": "random"}, **SHOWN})["points"]:
         stored = POINTS[hit["id"]]
         np.testing.assert_allclose(hit["vector"], stored / np.linalg.norm(stored), rtol=1e-5, atol=1e-7)
-    assert metric(client, PAGED) == 1
+    until_paged(client, 1)
     assert RELOADED not in twins.log_tail(10_000)
 
 
@@ -121,6 +121,11 @@ def test_a_search_reads_a_small_part_of_the_file(twins):
     Qdrant(client).ok("PUT", "/collections/disk/index", {"field_name": "n", "field_schema": "integer"})
 
 
+def until_paged(client, count):
+    """A replaced file stays open, and counts, until its last reader has let go of it."""
+    until(lambda: metric(client, PAGED) == count, f"{count} paged segments are open")
+
+
 @pytest.mark.parametrize("encrypted", [False, True])
 def test_every_kind_of_vector_survives_merges_on_disk(make_node, tmp_path, encrypted):
     node = make_node(encryption(tmp_path, encrypted)).start()
@@ -132,7 +137,7 @@ def test_every_kind_of_vector_survives_merges_on_disk(make_node, tmp_path, encry
     for first in (0, 300):
         api.ok("PUT", "/collections/docs/points", {"points": points[first : first + 300]})
         client.seal("docs")
-    assert metric(client, PAGED) == 1
+    until_paged(client, 1)
     check_searches(api, points)
     check_stored(api, points)
     check_native_batch(client, points)
@@ -161,7 +166,7 @@ def test_the_setting_moves_a_collection_to_disk_and_back(node):
         client.seal("docs")
         assert client.ok("GET", "/collections/docs").get("on_disk", False) == on_disk
         assert api.ok("GET", "/collections/docs")["config"]["params"]["vectors"].get("on_disk", False) == on_disk
-        until(lambda: metric(client, PAGED) == on_disk, "the segment is reopened")
+        until_paged(client, int(on_disk))
         assert recall(client, "docs", POINTS, QUERIES[:10]) >= 0.95
 
     check(False)
@@ -217,7 +222,7 @@ def test_a_damaged_block_is_never_served_and_the_file_is_rebuilt(make_node, tmp_
     assert client.ok("POST", "/collections/docs/search", everything)["results"] == sound
     client.seal("docs")
     assert not path.exists()
-    assert metric(client, PAGED) == 1
+    until_paged(client, 1)
 
 
 @pytest.mark.parametrize(
@@ -237,7 +242,7 @@ def test_the_node_moves_a_collection_to_disk_instead_of_refusing_it(make_node, t
     assert node.logged("move to disk")
     for _ in range(2):
         assert recall(client, "docs", vectors, queries) >= 0.9
-        assert metric(client, PAGED) == len(segment_files(node))
+        until_paged(client, len(segment_files(node)))
         assert metric(client, 'waggle_memory_used_bytes{use="indexes"}') < (budget_mb << 20) / 2
         client = node.restart().client()
     assert "on_disk" not in client.ok("GET", "/collections/docs")

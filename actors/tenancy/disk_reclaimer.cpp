@@ -1,6 +1,11 @@
 #include "actors/tenancy/disk_reclaimer.hpp"
 
+#include <sys/stat.h>
+#include <utime.h>
+
 #include <algorithm>
+#include <cstdlib>
+#include <fstream>
 #include <map>
 
 #include "actors/data/collection_reader.hpp"
@@ -17,6 +22,28 @@ namespace waggle {
 namespace {
 /// A compaction keeps its caller waiting for long, and no tenant's request needs this pool.
 constexpr auto reclaim_pool = work_class::backup;
+
+/// It bounds how long a deleted point stays in a file.
+constexpr std::int64_t full_compaction_interval_ms = 7 * 86'400'000LL, full_compaction_retry_ms = 86'400'000;
+
+std::filesystem::path last_compaction_file(const node_services& node) {
+  return node.data_dir / "_node" / "last_compaction";
+}
+
+void record_full_compaction(const node_services& node) {
+  const auto path = last_compaction_file(node);
+  std::ofstream(path).close();
+  const auto now = static_cast<time_t>(node.time.unix_ms() / 1000);
+  const utimbuf times{now, now};
+  ::utime(path.c_str(), &times);
+}
+
+/// The first start counts as one.
+std::int64_t last_full_compaction_ms(const node_services& node) {
+  if (struct stat about{}; ::stat(last_compaction_file(node).c_str(), &about) == 0) return about.st_mtime * 1000;
+  record_full_compaction(node);
+  return node.time.unix_ms();
+}
 
 std::uint64_t bytes_of_store(const kv_store& kv) {
   const auto stats = kv.stats();
@@ -104,6 +131,9 @@ disk_reclaimer::report disk_reclaimer::status() const {
 
 boost::asio::awaitable<void> disk_reclaimer::run() {
   constexpr std::uint64_t round_bytes_min = 1U << 20;
+  auto recall = [this] { return last_full_compaction_ms(node_); };
+  const auto recalled = co_await run_in(node_.rt, reclaim_pool, tenant_id{}, recall);
+  fully_compacted_ms_ = recalled ? *recalled : node_.time.unix_ms();
   while (co_await tasks_.sleep(std::chrono::seconds(1))) {
     if (!node_.kv.failed() && node_.kv.may_have_garbage()) co_await collect();
     if (node_.time.steady_us() >= next_trim_us_) {
@@ -115,8 +145,10 @@ boost::asio::awaitable<void> disk_reclaimer::run() {
     std::uint64_t bytes = 0;
     for (const auto& range : garbage_) bytes += range.bytes;
     const bool asked = status().running;
-    if (asked || (bytes >= round_bytes_min && node_.time.steady_us() >= next_round_us_ && !node_.kv.failed()))
-      co_await compact(asked);
+    if (asked || std::abs(node_.time.unix_ms() - fully_compacted_ms_) >= full_compaction_interval_ms)
+      co_await compact_fully(asked);
+    else if (bytes >= round_bytes_min && node_.time.steady_us() >= next_round_us_ && !node_.kv.failed())
+      co_await compact(false);
   }
 }
 
@@ -187,13 +219,8 @@ boost::asio::awaitable<bool> disk_reclaimer::load_for_rewrite(shard_key collecti
   const auto name = co_await run_in(node_.rt, reclaim_pool, collection.owner, inspect);
   if (!name || stopping_) co_return true;
   if (name->empty()) co_return false;
-  const open_tenant find{*who};
-  const auto tenant = co_await ask<tenant_actor>(node_.rt, directory_, find, limits::ask_deadline_ms_max);
-  if (!tenant) co_return true;
-  open_collection load{*who, *name, true};
-  const auto reader = co_await ask<std::shared_ptr<const collection_reader>>(node_.rt, *tenant, std::move(load),
-                                                                             limits::ask_deadline_ms_max);
-  co_return reader.has_value() || reader.error().code != ec::collection_not_found;
+  const auto loaded = co_await purge_.load(*who, *name);
+  co_return loaded.has_value() || loaded.error().code != ec::collection_not_found;
 }
 
 std::vector<group_id> disk_reclaimer::logs_to_truncate(bool everything) const {
@@ -229,7 +256,7 @@ boost::asio::awaitable<void> disk_reclaimer::truncate_log(group_id id) {
   }
 }
 
-boost::asio::awaitable<void> disk_reclaimer::compact(bool everything) {
+boost::asio::awaitable<disk_reclaimer::report> disk_reclaimer::compact(bool everything) {
   constexpr std::int64_t pause_us_min = 10'000'000, pause_us_max = 30'000'000;
   auto measure = [this] { return bytes_of_store(node_.kv); };
   const auto measured = co_await run_in(node_.rt, reclaim_pool, tenant_id{}, measure);
@@ -259,13 +286,29 @@ boost::asio::awaitable<void> disk_reclaimer::compact(bool everything) {
       log_event(log_level::warn, "store", "the store could not be compacted",
                 {{"error", error}, {"why", done.error().log_text}});
   }
-  if (!everything) co_return;
+  co_return report{.bytes_before = before, .bytes_after = after, .error = std::move(error)};
+}
+
+/// Segment files come first, so that the store drops its links to the replaced ones.
+boost::asio::awaitable<void> disk_reclaimer::compact_fully(bool requested) {
+  const auto purged = co_await purge_.run();
+  auto done = co_await compact(true);
+  if (!purged && done.error.empty()) {
+    done.error = purged.error().message.empty() ? std::string(info(purged.error().code).text) : purged.error().message;
+    if (!stopping_)
+      log_event(log_level::warn, "store", "deleted points could not be purged from segment files",
+                {{"error", done.error}});
+  }
+  fully_compacted_ms_ = node_.time.unix_ms();
+  auto record = [this] { record_full_compaction(node_); };
+  if (done.error.empty())
+    static_cast<void>(co_await run_in(node_.rt, reclaim_pool, tenant_id{}, record));
+  else
+    fully_compacted_ms_ -= full_compaction_interval_ms - full_compaction_retry_ms;
+  if (!requested) co_return;
   const std::lock_guard guard(mutex_);
-  report_.running = false;
-  ++report_.finished;
-  report_.bytes_before = before;
-  report_.bytes_after = after;
-  report_.error = std::move(error);
+  done.finished = report_.finished + 1;
+  report_ = std::move(done);
 }
 
 }  // namespace waggle

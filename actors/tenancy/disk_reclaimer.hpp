@@ -14,6 +14,7 @@
 #include "actors/client/tenant_grants.hpp"
 #include "actors/protocol/services.hpp"
 #include "actors/runtime/task_group.hpp"
+#include "actors/tenancy/segment_purge.hpp"
 #include "actors/tenancy/vector_sharing.hpp"
 
 namespace waggle {
@@ -33,12 +34,12 @@ class disk_reclaimer {
       : node_(node),
         entries_(entries),
         grants_(grants),
-        directory_(std::move(directory)),
+        purge_(node, entries.groups(), grants, std::move(directory), stopping_),
         sharing_(node, grants, store_vectors_once, stopping_) {}
 
   void start();
   void stop();
-  /// Begins a compaction of the whole store, unless one is running.
+  /// Begins a full compaction, of segment files and the store, unless a requested one is running.
   report compact_all();
   report status() const;
 
@@ -56,19 +57,21 @@ class disk_reclaimer {
   boost::asio::awaitable<bool> load_for_rewrite(shard_key collection);
   boost::asio::awaitable<void> truncate_log(group_id id);
   boost::asio::awaitable<void> commit_nothing(group_id id);
-  boost::asio::awaitable<void> compact(bool everything);
+  /// Its sizes and its error.
+  boost::asio::awaitable<report> compact(bool everything);
+  boost::asio::awaitable<void> compact_fully(bool requested);
   /// The groups whose logs may hold a noticeable part of the garbage.
   std::vector<group_id> logs_to_truncate(bool everything) const;
 
   node_services& node_;
   ledger& entries_;
   const tenant_grants& grants_;
-  const tenant_directory_actor directory_;
   std::map<shard_key, segment_check> segment_checks_;  ///< by a collection's shard 0; only the tasks use it
   std::vector<kv_garbage> garbage_;                    ///< only `run` uses it, and the next three
   std::set<shard_key> untrimmed_;
-  std::int64_t next_round_us_ = 0, next_trim_us_ = 0;
+  std::int64_t next_round_us_ = 0, next_trim_us_ = 0, fully_compacted_ms_ = 0;
   std::atomic<bool> stopping_{false};
+  segment_purge purge_;
   vector_sharing sharing_;
   mutable std::mutex mutex_;
   report report_;

@@ -22,18 +22,6 @@ std::vector<std::string> names_in(const std::filesystem::path& directory) {
   return names;
 }
 
-std::vector<shard_key> shards_with_files(const node_services& node, const tenant_id& owner) {
-  std::vector<shard_key> shards;
-  const auto directory = node.data_dir / to_string(owner);
-  for (const auto& collection : names_in(directory)) {
-    const collection_id id(std::strtoull(collection.c_str(), nullptr, 16));
-    if (to_string(id) != collection) continue;
-    for (const auto& shard : names_in(directory / collection))
-      shards.push_back({owner, id, shard_id(static_cast<std::uint32_t>(std::strtoul(shard.c_str(), nullptr, 10)))});
-  }
-  return shards;
-}
-
 /// A merge or a delete may have removed the file since the manifest was read.
 bool is_still_needed(const node_services& node, const tenant_context& who, const shard_key& shard,
                      const segment_ref& ref) {
@@ -55,6 +43,18 @@ void mark_if_loaded(const node_services& node, const shard_key& shard, const std
       if (const auto view = cell->view()) mark_file_damaged(*view, path);
 }
 }  // namespace
+
+std::vector<shard_key> shards_with_files(const node_services& node, const tenant_id& owner) {
+  std::vector<shard_key> shards;
+  const auto directory = node.data_dir / to_string(owner);
+  for (const auto& collection : names_in(directory)) {
+    const collection_id id(std::strtoull(collection.c_str(), nullptr, 16));
+    if (to_string(id) != collection) continue;
+    for (const auto& shard : names_in(directory / collection))
+      shards.push_back({owner, id, shard_id(static_cast<std::uint32_t>(std::strtoul(shard.c_str(), nullptr, 10)))});
+  }
+  return shards;
+}
 
 std::set<tenant_id> tenants_with_files(const node_services& node) {
   std::set<tenant_id> tenants;

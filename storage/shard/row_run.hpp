@@ -122,6 +122,9 @@ class sealed_run final : public row_run {
   std::vector<space_run> spaces() const override;
   bool has_default_column() const override { return file_->has_default_column(); }
   match_cache& matches() const;
+  /// Its shard's next builds replace the file, however few of its rows are dead. Any thread.
+  void request_rewrite() const { rewrite_requested_ = true; }
+  bool rewrite_requested() const { return rewrite_requested_; }
   std::uint32_t text_length(std::size_t row) const override;
   const text_analysis* analysis() const override { return file_->text() ? &file_->text()->analysis() : nullptr; }
   run_bytes bytes() const override;
@@ -134,6 +137,7 @@ class sealed_run final : public row_run {
   std::shared_ptr<const segment> file_;
   std::unique_ptr<std::atomic<std::uint64_t>[]> tombstones_;  ///< the writer's
   std::atomic<const std::atomic<std::uint64_t>*> shown_tombstones_{nullptr};
+  mutable std::atomic<bool> rewrite_requested_{false};
   std::unique_ptr<sketch_excerpts> excerpts_;
   struct listing_caches;
   std::unique_ptr<listing_caches> listing_;

@@ -59,7 +59,8 @@ shard_outline shard_core::outline() const {
     if (const auto* file = u.run->file()) {
       const bool other_graph = is_outdated(u);
       run.sealed = !is_spill(u.file);
-      run.outdated = other_graph || has_outdated_terms(u) || !opens_as_wanted(*file) || lacks_trailer(u);
+      run.outdated = other_graph || has_outdated_terms(u) || !opens_as_wanted(*file) || lacks_trailer(u) ||
+                     u.run->as_sealed()->rewrite_requested();
       run.linked = !other_graph && (file->graph() || state_of_spaces(*file, config_).any_graph);
     } else {
       run.heap_bytes = u.run->bytes().total();

@@ -108,6 +108,11 @@ class bolt_connection final : public connection, private exchange, private http_
     deadline_us = std::min(deadline_us, in_ms(options_.linger_ms));
   }
 
+  std::int64_t idle_since_us() const override {
+    const bool idle = waits_for_client_ && !broken_ && session_.is_authenticated() && session_.is_idle();
+    return idle ? deadline_us - idle_ms_max * 1000 : no_deadline;
+  }
+
   void abort() override {
     broken_ = true;
     if (!watches_call_) deadline_us = no_deadline;

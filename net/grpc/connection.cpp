@@ -105,6 +105,10 @@ class grpc_connection final : public connection,
     flush();
   }
 
+  std::int64_t idle_since_us() const override {
+    return phase_ == phase::open && !going_away_ && calls_.empty() && !writing_ ? last_active_us_ : no_deadline;
+  }
+
   void abort() override {
     phase_ = phase::closed;
     deadline_us = no_deadline;

@@ -9,7 +9,7 @@ net_http_lib = static_library('waggle_net_http',
   custom_target(kwargs: async_unit, output: 'client.unity.cpp', input: [
     'client.cpp', 'https_proxy.cpp', 'liveness_server.cpp', 'name_lookup.cpp']),
   custom_target(kwargs: hot_unit, output: 'server.unity.cpp', input: [
-    'error_body.cpp', 'exchange.cpp', 'proxied_connection.cpp', 'response_writer.cpp', 'server.cpp', 'session.cpp', 'site_policy.cpp',
+    'error_body.cpp', 'exchange.cpp', 'idle_eviction.cpp', 'proxied_connection.cpp', 'response_writer.cpp', 'server.cpp', 'session.cpp', 'site_policy.cpp',
     'streamed_body.cpp', 'tls.cpp']),
   cpp_args: [version_arg, hot_args],
   include_directories: root_inc, dependencies: net_http_deps)

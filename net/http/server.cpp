@@ -8,6 +8,7 @@
 #include "base/log.hpp"
 #include "base/uuid.hpp"
 #include "net/http/error_body.hpp"
+#include "net/http/idle_eviction.hpp"
 #include "net/http/proxied_connection.hpp"
 #include "net/http/session.hpp"
 #include "net/http/shard.hpp"
@@ -85,7 +86,8 @@ struct http_server::core : std::enable_shared_from_this<core> {
 
   result<void> bind();
   void accept_next();
-  void admit(tcp_socket socket, const std::shared_ptr<shard>& home);
+  bool is_full() const { return gate->open.load(std::memory_order_relaxed) >= options.connections_max; }
+  void admit(tcp_socket socket, const std::shared_ptr<shard>& home, bool made_room);
   void turn_away(tcp_socket& socket);
   void watch_drain();
   void stop_all();
@@ -143,8 +145,12 @@ void http_server::core::accept_next() {
   acceptor.async_accept(*socket, [self = shared_from_this(), socket, home](const error_code& code) {
     if (!self->accepting) return;
     if (!code) {
-      self->admit(std::move(*socket), home);
-      return self->accept_next();
+      const auto go_on = [self, socket, home](bool made_room) {
+        if (!self->accepting) return;
+        self->admit(std::move(*socket), home, made_room);
+        self->accept_next();
+      };
+      return self->is_full() ? close_longest_idle(self->shards, go_on) : go_on(false);
     }
     if (code == asio::error::operation_aborted) return;
     if (code == asio::error::connection_aborted) return self->accept_next();
@@ -157,16 +163,15 @@ void http_server::core::accept_next() {
   });
 }
 
-void http_server::core::admit(tcp_socket socket, const std::shared_ptr<shard>& home) {
+void http_server::core::admit(tcp_socket socket, const std::shared_ptr<shard>& home, bool made_room) {
   error_code gone;
   const auto peer = socket.remote_endpoint(gone).address();
   if (gone) return;
-  const auto open_before = gate->open.fetch_add(1, std::memory_order_relaxed);
-  if (open_before >= options.connections_max) {
-    gate->open.fetch_sub(1, std::memory_order_relaxed);
+  if (!made_room && is_full()) {
     gate->refused.fetch_add(1, std::memory_order_relaxed);
     return turn_away(socket);
   }
+  gate->open.fetch_add(1, std::memory_order_relaxed);
   gate->accepted.fetch_add(1, std::memory_order_relaxed);
   if (options.proxy_protocol)
     start_proxied(home, std::move(socket), peer, current_tls(), start_protocol);

@@ -52,6 +52,8 @@ class connection {
   virtual void abort() = 0;        ///< close now
   /// Its client is slow and holds memory that another request needs: it expires before its deadline.
   virtual bool must_yield(std::int64_t now_us) = 0;
+  /// Since when it waits for a request and holds nothing of its client's, so that `begin_drain` closes it; else `no_deadline`.
+  virtual std::int64_t idle_since_us() const { return no_deadline; }
   std::int64_t deadline_us = no_deadline;
   std::size_t slot = 0;  ///< where it stands in its shard's list
 };

@@ -1,7 +1,9 @@
 """The listener, below the drivers: malformed input, TLS, limits and shutdown."""
 
+import contextlib
 import re
 import subprocess
+import time
 
 import pytest
 
@@ -136,10 +138,22 @@ def test_an_unread_result_yields_the_memory_that_another_needs(make_node):
 
 def test_connections_are_limited(make_node):
     node = make_node({**bolt_listener(), "server.max_connections": 4}).start()
-    with Wire(node).log_on() as first, Wire(node).log_on(), Wire(node).log_on(), Wire(node).log_on():
+    with contextlib.ExitStack() as pool:
+        wires = [pool.enter_context(Wire(node).log_on()) for _ in range(4)]
+        for wire in wires:
+            wire.send(message(BEGIN, {}))
+            assert wire.tags(1) == [SUCCESS]
+        time.sleep(1.2)
         with Wire(node) as fifth:
             assert fifth.is_closed()
-        assert answers(first)
+        # Only one without a transaction makes room.
+        wires[2].send(message(COMMIT))
+        assert wires[2].tags(1) == [SUCCESS]
+        time.sleep(1.2)
+        with Wire(node).log_on() as sixth:
+            assert answers(sixth)
+        assert wires[2].is_closed()
+        assert answers(wires[0])
 
 
 def test_shutdown_closes_idle_connections_and_lets_a_transaction_commit(make_node):

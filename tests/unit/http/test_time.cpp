@@ -64,8 +64,11 @@ TEST_CASE("a client that does not read its answer is cut off") {
 TEST_CASE("more connections than allowed: 503, and the others are not disturbed") {
   test_server s([](http_options& o) { o.connections_max = 2; });
   raw_client a(s.port()), b(s.port());
-  CHECK(a.ask(get("/x")).status == 200);
-  CHECK(b.ask(get("/x")).status == 200);
+  // An idle connection would make room.
+  const std::string request = get("/x"), begun = request.substr(0, request.size() - 2);
+  a.send(begun);
+  b.send(begun);
+  REQUIRE(eventually([&] { return s.server->stats().bytes_in == 2 * begun.size(); }));
   raw_client extra(s.port());
   const auto r = extra.read();
   CHECK(r.status == 503);
@@ -74,7 +77,8 @@ TEST_CASE("more connections than allowed: 503, and the others are not disturbed"
   CHECK(r.header("X-Frame-Options") == "SAMEORIGIN");
   CHECK(extra.closed());
   CHECK(s.server->stats().connections_refused == 1);
-  CHECK(a.ask(get("/x")).status == 200);
+  CHECK(a.ask("\r\n").status == 200);
+  CHECK(b.ask("\r\n").status == 200);
   { raw_client leaving(s.port()); }
   b.ask(get("/x", {"Connection: close"}));
   CHECK(b.closed());

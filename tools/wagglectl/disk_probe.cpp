@@ -51,7 +51,7 @@ result<fsync_latency> measure_fsync(const std::string& directory, int samples) {
 std::uint64_t open_files_max() {
   rlimit limit{};
   if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return 0;
-  return limit.rlim_cur;
+  return limit.rlim_max;
 }
 
 }  // namespace waggle::ctl

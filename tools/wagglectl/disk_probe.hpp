@@ -25,7 +25,7 @@ struct fsync_latency {
 /// `samples` times: append 4 KiB, fdatasync. That is what an acknowledged write waits for.
 result<fsync_latency> measure_fsync(const std::string& directory, int samples);
 
-/// The soft limit of open files of this process, which a node started from the same shell would inherit.
+/// The hard limit of open files of this process, which a node started from the same shell would use.
 std::uint64_t open_files_max();
 
 }  // namespace waggle::ctl

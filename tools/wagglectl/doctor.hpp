@@ -26,7 +26,7 @@ finding judge_version(std::string_view client, std::string_view server);
 finding judge_health(int http_status, json_value health);
 finding judge_space(const disk_space& space);
 finding judge_fsync(const fsync_latency& latency);
-finding judge_open_files(std::uint64_t soft_limit);
+finding judge_open_files(std::uint64_t hard_limit);
 /// `open_answer`: the node served tenant data to a request without a credential.
 finding judge_exposure(const endpoint& where, bool open_answer);
 finding judge_collections(json_value collections);

@@ -80,13 +80,13 @@ finding judge_fsync(const fsync_latency& latency) {
   return {"disk latency", verdict::ok, detail, ""};
 }
 
-finding judge_open_files(std::uint64_t soft_limit) {
-  const std::string detail = "limit of this shell: " + std::to_string(soft_limit);
+finding judge_open_files(std::uint64_t hard_limit) {
+  const std::string detail = "limit of this shell: " + std::to_string(hard_limit);
   const std::uint64_t wanted = limits::connections_max_default + files_beside_connections;
   const std::string remedy =
-      "raise it to " + std::to_string(wanted) + " (ulimit -n, or LimitNOFILE= in the service file)";
-  if (soft_limit < files_fault) return {"open files", verdict::fault, detail, remedy};
-  if (soft_limit < wanted) return {"open files", verdict::warning, detail, remedy};
+      "raise it to " + std::to_string(wanted) + " (ulimit -Hn, or LimitNOFILE= in the service file)";
+  if (hard_limit < files_fault) return {"open files", verdict::fault, detail, remedy};
+  if (hard_limit < wanted) return {"open files", verdict::warning, detail, remedy};
   return {"open files", verdict::ok, detail, ""};
 }
 

@@ -1,5 +1,6 @@
 // waggled: one node. Reads the configuration, runs until SIGTERM or SIGINT, drains, exits 0.
 #include <signal.h>
+#include <sys/stat.h>
 
 #include <CLI/CLI.hpp>
 #include <iostream>
@@ -12,6 +13,7 @@
 #include "storage/segment/segment.hpp"
 #include "tools/wagglectl/completion.hpp"
 #include "tools/wagglectl/unlock.hpp"
+#include "tools/waggled/descriptor_limit.hpp"
 #include "tools/waggled/node.hpp"
 #include "tools/waggled/providers.hpp"
 #include "tools/waggled/reload.hpp"
@@ -115,6 +117,7 @@ int run(config loaded, const config_sources& sources) {
   for (const int s : {SIGTERM, SIGINT, SIGHUP, SIGUSR2}) signal(s, [](int got) { pthread_kill(waits, got); });
   signal(SIGPIPE, SIG_IGN);
 
+  raise_descriptor_limit();
   const auto settings = loaded.settings();
   log_options log;
   parse_log_level(settings.logging.level, log.level);
@@ -168,6 +171,7 @@ int print_completion(const CLI::App& app, const std::string& shell) {
 }  // namespace
 
 int main(int argc, char** argv) {
+  ::umask(S_IRWXG | S_IRWXO);
   arguments a;
   CLI::App app{"waggled: a node of the Waggle vector database"};
   app.set_version_flag("--version", std::string("waggled ") + waggle_version + " (" + waggle_commit + ")");

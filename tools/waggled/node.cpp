@@ -34,8 +34,10 @@
 #include "net/vectorizer/routes.hpp"
 #include "storage/apply/layout.hpp"
 #include "storage/apply/state_machine.hpp"
+#include "storage/kv/directory.hpp"
 #include "storage/segment/block_cache.hpp"
 #include "storage/shard/recall_sampler.hpp"
+#include "tools/waggled/descriptor_limit.hpp"
 #include "tools/waggled/private_files.hpp"
 #include "tools/waggled/start_checks.hpp"
 #include "tools/waggled/version.hpp"
@@ -99,6 +101,8 @@ node::node(settings config, keeping kept, std::vector<embedding_provider> provid
     : config_(std::move(config)), kept_(std::move(kept)), grpc_listen_(std::move(grpc_listen)),
       join_token_(join_secret.empty() ? "" : token_of_secret(join_secret)),
       embeddings_(std::make_unique<embeddings>(std::move(providers))) {
+  const int listeners = 1 + !config_.qdrant.listen.empty() + !grpc_listen_.empty() + !config_.bolt.listen.empty();
+  config_.server.max_connections = connections_per_listener(config_.server.max_connections, listeners);
   state_.version = waggle_version;
   state_.node_id = config_.cluster.node_id.empty() ? host_name() : config_.cluster.node_id;
   state_.started_steady_us = clock_.steady_us();
@@ -118,7 +122,7 @@ result<void> node::start() {
     copy_identity_files(own);
     return result<void>();
   };
-  restore_private_modes(own);
+  restrict_to_owner(config_.data_dir);
   const auto started = supervisor_.start({
       {"key_material", [this] { return check_key_material(config_); }},  // first: a node that fails after its join costs the cluster a voter
       {"format_version", by(&node::read_format_version)},
@@ -219,6 +223,8 @@ result<void> node::open_store() {
   options.open_tenants_max = config_.tenancy.open_stores_max;
   auto kv = kv_store::open(options);
   if (!kv) return held_by_another(kv.error()) ? in_use(config_.data_dir) : kv.error();
+  for (const auto& holds_store : {data_dir / "_node", data_dir})
+    if (auto synced = options.fsync ? sync_directory(holds_store) : result<void>(); !synced) return synced;
   const auto added = card_ ? read_added_groups(**kv) : result<added_groups>(added_groups());
   if (!added) return added.error();
   groups_->add(*added);

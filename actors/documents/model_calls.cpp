@@ -1,8 +1,6 @@
 #include "actors/documents/model_calls.hpp"
 
 #include <algorithm>
-#include <cmath>
-#include <numeric>
 
 #include "actors/runtime/lanes.hpp"
 
@@ -14,30 +12,6 @@ constexpr std::int64_t round_us = 4'000'000;
 constexpr std::size_t round_texts_min = 64, round_texts_max = 2048;
 
 std::int64_t steady_now() { return system_clock().steady_us(); }
-
-/// Near the middle, between words if it can. 0 if the text is too short to be worth it.
-std::size_t middle_of(std::string_view text) {
-  constexpr std::size_t bytes_min = 32;
-  if (text.size() < bytes_min) return 0;
-  auto at = text.find_last_of(white_space, text.size() / 2);
-  if (at != std::string_view::npos && at > text.size() / 4) return at;
-  for (at = text.size() / 2; (static_cast<unsigned char>(text[at]) & 0xC0U) == 0x80;) --at;
-  return at;
-}
-
-float length_of(const std::vector<float>& v) {
-  return std::sqrt(std::inner_product(v.begin(), v.end(), v.begin(), 0.0F));
-}
-
-/// As long as the two are on average.
-std::vector<float> mean_of(const std::vector<float>& a, const std::vector<float>& b) {
-  std::vector<float> mean(a.size());
-  std::ranges::transform(a, b, mean.begin(), [](float x, float y) { return std::midpoint(x, y); });
-  const auto scale = std::midpoint(length_of(a), length_of(b)) / length_of(mean);
-  if (!std::isfinite(scale)) return a;
-  for (auto& x : mean) x *= scale;
-  return mean;
-}
 
 }  // namespace
 
@@ -124,37 +98,8 @@ database::reply<void> model_calls::embed_batch(round& now, std::size_t first, st
     if (const auto done = co_await embed_batch(now, first, count / 2); !done) co_return done;
     co_return co_await embed_batch(now, first + count / 2, count - count / 2);
   }
-  constexpr int splits_max = 4;
-  auto mean = co_await embed_in_parts(now, texts.front(), splits_max);
-  if (!mean) co_return mean.error();
-  if (*mean)
-    now.results.vectors[now.waiting.hashes[first]] = {std::move(**mean), texts.front().size()};
-  else
-    now.results.refused.insert(now.waiting.hashes[first]);
+  now.results.refused.insert(now.waiting.hashes[first]);
   co_return result<void>();
-}
-
-database::reply<std::optional<std::vector<float>>> model_calls::embed_in_parts(round& now, std::string text,
-                                                                               int splits_left) {
-  using found = std::optional<std::vector<float>>;
-  const auto middle = splits_left > 0 ? middle_of(text) : 0;
-  if (middle == 0) co_return found();
-  std::vector<std::string> halves;
-  halves.emplace_back(trim_space(std::string_view(text).substr(0, middle)));
-  halves.emplace_back(trim_space(std::string_view(text).substr(middle)));
-  embedder::vectors parts;
-  for (const auto& half : halves) {
-    auto whole = co_await call(now, std::span(&half, 1));
-    if (whole) {
-      parts.push_back(std::move(whole->front()));
-      continue;
-    }
-    if (!is_provider_rejection(whole.error())) co_return whole.error();
-    auto mean = co_await embed_in_parts(now, half, splits_left - 1);
-    if (!mean || !*mean) co_return mean;
-    parts.push_back(std::move(**mean));
-  }
-  co_return found(mean_of(parts.front(), parts.back()));
 }
 
 }  // namespace waggle::documents

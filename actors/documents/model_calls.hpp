@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "actors/client/database.hpp"
-#include "actors/documents/version_plans.hpp"
+#include "actors/versions/version_plans.hpp"
 
 namespace waggle::documents {
 
@@ -36,8 +36,6 @@ class model_calls {
   boost::asio::awaitable<void> run_lane(round& now);
   /// Halves a batch that is refused.
   database::reply<void> embed_batch(round& now, std::size_t first, std::size_t count);
-  /// Of a text that is refused whole: the mean of its halves. None if a part is refused however short it is.
-  database::reply<std::optional<std::vector<float>>> embed_in_parts(round& now, std::string text, int splits_left);
   database::reply<embedder::vectors> call(round& now, std::span<const std::string> texts);
   void adapt(const round& done);
 

@@ -27,6 +27,7 @@ reply<embedder::vectors> text_write::embed(const std::string& provider, std::siz
     is_replay_ = *known;
   }
   if (*is_replay_) co_return embedder::vectors(texts.size(), std::vector<float>(dimension, 1));
+  use.untruncated = true;
   const bool may_be_retried = !c_.scope.request_key().empty();
   co_return co_await c_.db.embed_remotely(c_.scope, provider, texts, use, may_be_retried);
 }

@@ -12,6 +12,7 @@
 #include "net/embedding/fair_semaphore.hpp"
 #include "net/embedding/provider_error.hpp"
 #include "net/embedding/rerank_wire.hpp"
+#include "net/embedding/embedding_parts.hpp"
 #include "net/http/retry_after.hpp"
 
 namespace waggle {
@@ -138,11 +139,21 @@ embedder::call_plan embeddings::plan(const std::string& provider, std::span<cons
 
 boost::asio::awaitable<result<embedder::batch>> embeddings::fetch(const std::string& provider, std::span<const std::string> texts, const caller& who) {
   const auto& p = providers_.at(provider);
-  auto request = embedding_http_request(p, embedding_request(p, texts, who.use), who.traceparent);
-  request.answer_bytes_max = embedding_answer_bytes_max(p, texts.size());
-  auto answer = co_await post(p, request, "", texts, who);
-  if (!answer) co_return answer.error();
-  batch decode = [&p, body = std::move(*answer), count = texts.size()] { return read_embedding_answer(p, body, count); };
+  const auto until_ms = system_clock().steady_us() / 1000 + who.deadline_ms;
+  embedding_parts parts(p, texts, who.use);
+  for (auto rest = who; !parts.is_done(); rest.deadline_ms = static_cast<int>(until_ms - system_clock().steady_us() / 1000)) {
+    const auto sent = parts.next_call();
+    auto request = embedding_http_request(p, embedding_request(p, sent, who.use), who.traceparent);
+    request.answer_bytes_max = embedding_answer_bytes_max(p, sent.size());
+    auto answer = co_await post(p, request, "", sent, rest);
+    if (answer)
+      parts.accept(std::move(*answer));
+    else if (is_provider_rejection(answer.error()) && embedding_parts::can_divide(sent, who.use))
+      parts.divide();
+    else
+      co_return answer.error();
+  }
+  batch decode = [parts = std::move(parts)] { return parts.decode(); };
   co_return decode;
 }
 
@@ -195,8 +206,9 @@ boost::asio::awaitable<result<std::string>> embeddings::post(const embedding_pro
     const int status = reply->status;
     if (status == 200) co_return std::move(reply->body);
     if (status == 400 || status == 413 || status == 422) {
-      log_event(log_level::warn, "embeddings", "the provider rejected the input",
-                {{"provider", p.name}, {"status", status}, {"texts", texts.size()}, {"why", loggable_reason(reply->body, p.api_key, query, texts)}});
+      if (!embedding_parts::can_divide(texts, who.use))
+        log_event(log_level::warn, "embeddings", "the provider rejected the input",
+                  {{"provider", p.name}, {"status", status}, {"texts", texts.size()}, {"why", loggable_reason(reply->body, p.api_key, query, texts)}});
       co_return provider_rejected(p, status, texts);
     }
     const int wait_seconds = parse_retry_after(find_header(reply->headers, "Retry-After"), system_clock().unix_ms() / 1000).value_or(0);

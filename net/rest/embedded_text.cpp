@@ -32,6 +32,7 @@ result<embed_request> read_embed_request(const handler_context& c, json_members 
     request.use = c.db.providers()
                       .roles(request.model)
                       .of(type.as_string() == "query" ? embedding_role::query : embedding_role::document);
+  request.use.untruncated = true;
   if (fields.failed()) return fields.fault();
   if (request.text.empty()) return failure::validation("text", "must not be empty");
   const auto own = c.db.providers().dimension(request.model, c.config.collections.dimension);

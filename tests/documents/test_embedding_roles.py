@@ -39,7 +39,7 @@ def sent_by(client, model, requests):
 
 def test_every_route_says_the_role(make_node, providers, model):
     docs = Library(make_node(providers(**ROLES)).start().client()).create()
-    assert sent_by(docs.client, model, WRITES) == [(["passage: bee"], "document", True)] * len(WRITES)
+    assert sent_by(docs.client, model, WRITES) == [(["passage: bee"], "document", False)] * len(WRITES)
     assert sent_by(docs.client, model, READS) == [(["query: bee"], "query", True)] * len(READS)
     put = [("PUT", docs.url("b"), {"text": "wax"}), ("GET", docs.url("b") + "?wait_ms=20000")]
     assert sent_by(docs.client, model, put) == [(["passage: wax"], "document", False)]
@@ -53,7 +53,8 @@ def test_a_collection_keeps_the_roles_that_it_was_created_with(make_node, provid
     providers(**ROLES)
     node.restart()
     node.client().ok("PUT", "/qdrant/collections/docs/index", {"field_name": "n", "field_schema": "integer"})
-    assert sent_by(node.client(), model, WRITES + READS) == [(["bee"], None, True)] * len(WRITES + READS)
+    assert sent_by(node.client(), model, WRITES) == [(["bee"], None, False)] * len(WRITES)
+    assert sent_by(node.client(), model, READS) == [(["bee"], None, True)] * len(READS)
     node.client().ok("DELETE", "/collections/docs")
     Library(node.client()).create()
     providers(**ROLES | {"query_prefix": "other: "})

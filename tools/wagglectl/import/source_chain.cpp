@@ -152,7 +152,7 @@ void source_chain::fit_text(import_record& record) {
   const tally once{1, record.file, record.position};
   if (record.joins_fields && has_model_ && record.text.size() > usual_chunk_bytes)
     add_warning(
-        "its text fields get one vector, and the model may read only their start; a single --text-field is split into "
+        "its text fields get one vector, which blurs a long text; a single --text-field is split into "
         "chunks",
         once);
   if (record.copied_from.empty() || !record.has_vectors()) return;

@@ -161,14 +161,15 @@ result<void> export_folder::open(const tenant_view& view, const viewed_collectio
   const bool matrix = format_ != export_format::jsonl && !what.record.config.may_lack_default_vector();
   if (matrix)
     if (auto made = create(format_ == export_format::npy ? ".npy" : ".fvecs"); !made) return made;
-  auto rows = what.points;
   for (std::uint32_t s = 0; s < what.record.config.shard_count; ++s) {
     const auto staged = count_staged(view.store_of(what.record), view.keys(), what.record.id, shard_id(s));
     if (!staged) return staged.error();
-    rows -= *staged;
+    if (*staged > 0)
+      return failure(ec::conflict, "Collection '" + what.record.config.name + "' has pending or failed documents, which only the format `backup` holds; "
+                                   "choose that, or wait for its backlog and put again or delete those that have failed");
   }
-  if (matrix && format_ == export_format::npy) open_.back()->text = npy_head(rows, what.record.config.dimension);
-  now_.reset(new collection_writer{what, point_cursor(view, what.record), rows});
+  if (matrix && format_ == export_format::npy) open_.back()->text = npy_head(what.points, what.record.config.dimension);
+  now_.reset(new collection_writer{what, point_cursor(view, what.record)});
   return {};
 }
 
@@ -226,12 +227,11 @@ result<bool> export_folder::write_points() {
     const auto next = now_->points.next();
     if (!next) return next.error();
     if (!*next) {
-      if (now_->written == now_->rows) return false;
+      if (now_->written == now_->what.points) return false;
       return failure::internal("a collection has another number of points than its counters say");
     }
     const point& p = **next;
     bytes += logical_bytes(p);
-    if (is_staged(p.expires_ms)) continue;
     ++now_->written;
     append_line(lines.text, p, !vectors, now_->what.record.config.vectors);
     if (auto written = lines.flush(); !written) return written.error();

@@ -43,7 +43,6 @@ class export_folder {
   struct collection_writer {
     const viewed_collection& what;
     point_cursor points;
-    std::uint64_t rows = 0;  ///< its points, without staged chunks
     std::uint64_t written = 0;
   };
   struct entry {

@@ -148,18 +148,19 @@ def migrate(world, **body):
     return run_job(world.service(), f"/hub/tenant/{world.users['acme']}/migrate", body)
 
 
-def test_a_clone_has_the_backlog_and_an_export_the_published_chunks(start_world, model):
+def test_a_clone_has_the_backlog_and_an_export_of_points_is_refused(start_world, model):
     world = start_world()
     docs = Library(world.client("acme")).create()
     leave_half_embedded(docs, model)
-    folder = Path(migrate(world, migration_type="export", format="npy")["export_path"])
-    (lines,) = (file.read_text().splitlines() for file in folder.glob("*.jsonl"))
-    assert sorted(json.loads(line)["id"] for line in lines) == sorted(hit["id"] for hit in docs.points())
-    assert all(b"(%d, 64)" % len(lines) in file.read_bytes() for file in folder.glob("*.npy"))
+    export = {"migration_type": "export", "format": "npy"}
+    refused = world.service().post(f"/hub/tenant/{world.users['acme']}/migrate", export)
+    assert not refused.json().get("success") and "pending or failed documents" in refused.text
     migrate(world, migration_type="clone", target_tenant_id=world.users["birch"])
     model.resume()
     check_finished(Library(world.client("birch")))
     check_finished(docs)
+    (lines,) = (file.read_text().splitlines() for file in Path(migrate(world, **export)["export_path"]).glob("*.jsonl"))
+    assert sorted(json.loads(line)["id"] for line in lines) == sorted(hit["id"] for hit in docs.points())
 
 
 def test_the_quota_is_decided_when_a_document_is_put(start_world, model):

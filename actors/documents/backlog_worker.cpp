@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/protocol/write_command.hpp"
+#include "actors/versions/open_steps.hpp"
 #include "storage/schema/collection_schema.hpp"
 
 namespace waggle::documents {
@@ -130,7 +131,7 @@ database::reply<bool> backlog_worker::store(const collection_record& collection,
     scope.bytes = entry->bytes;
     result<write_outcome> done = write_outcome();
     if (!entry->command->ops.empty()) {
-      const step_marks::writing mark(marks_);
+      const open_step step(collection.owner);
       done = co_await db_.write(scope, collection.config.name, entry->command);
     }
     const auto is_ok = [](const item_outcome& item) { return item.code == ec::ok; };

@@ -1,14 +1,13 @@
 #pragma once
 // Works off one collection's backlog, a round at a time (ADR 0113). Lives in its tenant's embedding job.
 #include "actors/documents/model_calls.hpp"
-#include "actors/documents/step_marks.hpp"
 
 namespace waggle::documents {
 
 class backlog_worker {
  public:
-  backlog_worker(database& db, const tenant_context& who, const std::atomic<bool>& stop, step_marks& marks)
-      : db_(db), who_(who), marks_(marks), calls_(db, who, stop) {}
+  backlog_worker(database& db, const tenant_context& who, const std::atomic<bool>& stop)
+      : db_(db), who_(who), calls_(db, who, stop) {}
 
   /// Embeds the oldest waiting chunks, and stores what has come of it, also if the provider fails. False: none was
   /// waiting. CONFLICT: their documents have changed meanwhile.
@@ -24,7 +23,6 @@ class backlog_worker {
 
   database& db_;
   const tenant_context who_;
-  step_marks& marks_;
   model_calls calls_;
 };
 

@@ -3,9 +3,9 @@
 #include <chrono>
 
 #include "actors/documents/documents.hpp"
-#include "actors/documents/embedding_jobs.hpp"
-#include "actors/documents/version_plans.hpp"
 #include "actors/operations/point_reads.hpp"
+#include "actors/versions/open_steps.hpp"
+#include "actors/versions/version_plans.hpp"
 #include "storage/payload/filter_builder.hpp"
 #include "storage/payload/payload.hpp"
 #include "storage/schema/collection_schema.hpp"
@@ -214,8 +214,8 @@ reply<whole_document> get_document(ops::context& c, const std::string& collectio
   }
 }
 
-reply<document_page> list_documents(ops::context& c, const embedding_jobs& jobs, const collection_reader& with_views,
-                                    const std::string& after, std::size_t limit) {
+reply<document_page> list_documents(ops::context& c, const collection_reader& with_views, const std::string& after,
+                                    std::size_t limit) {
   constexpr std::size_t page_bytes = std::size_t{16} << 20;
   const auto schema = with_views.schema();
   auto built = filter_builder(schema->filters())
@@ -229,7 +229,7 @@ reply<document_page> list_documents(ops::context& c, const embedding_jobs& jobs,
   auto reading = c.db.read_disk(c.scope, [&with_views] { return unpublished_documents(with_views); });
   auto unpublished = co_await std::move(reading);
   if (!unpublished) co_return unpublished.error();
-  co_await jobs.await_searchable(with_views.record().owner);
+  co_await await_searchable(with_views.record().owner);
   const auto firsts = co_await ops::list_points(c, with_views, first_chunks, limit, 0, after, page_bytes, false);
   if (!firsts) co_return firsts.error();
   auto merging =

@@ -1,24 +1,33 @@
-// Putting and deleting documents.
+// Putting, patching and deleting documents.
 #include <algorithm>
 
 #include "actors/documents/documents.hpp"
 #include "actors/documents/version_drafts.hpp"
 #include "actors/operations/collections.hpp"
 #include "actors/operations/conflict_backoff.hpp"
+#include "actors/operations/document_rewrites.hpp"
 #include "actors/operations/point_reads.hpp"
 #include "actors/operations/vector_source.hpp"
 #include "actors/operations/write_support.hpp"
 #include "actors/protocol/write_command.hpp"
+#include "actors/versions/version_edits.hpp"
 #include "base/crypto.hpp"
 #include "storage/apply/records.hpp"
 #include "storage/chunk_stage.hpp"
 #include "storage/format_gate.hpp"
 #include "storage/payload/filter_builder.hpp"
+#include "storage/payload/payload.hpp"
 #include "storage/schema/collection_schema.hpp"
 #include "storage/text/inline_data.hpp"
 
 namespace waggle::documents {
 namespace {
+
+bool holds_other_content(const stored_document& stored, const std::string& hash) {
+  if (stored.pending) return stored.pending->info.hash != hash;
+  const auto published = stored.published();
+  return published ? published->info.hash != hash : !stored.current.empty();
+}
 
 /// The documents of one put, on their way into the log. An attempt reads, plans and writes those that are still open.
 class document_put {
@@ -184,6 +193,8 @@ class document_put {
     for (std::size_t i = 0; i < open_.size(); ++i) {
       auto& outcome = outcomes_[open_[i]];
       outcome = {};
+      if (const auto& input = inputs_[open_[i]]; !input.replaces && holds_other_content(stored_[i], input.info.hash))
+        versions_[i] = failure(ec::conflict, "Document '" + input.id + "' has other content; choose another name");
       auto op = versions_[i] ? plan_one(stored_[i], *versions_[i], outcome) : versions_[i].error();
       if (!op) {
         outcome = {op.error()};
@@ -253,6 +264,20 @@ reply<std::vector<put_outcome>> put_documents(ops::context& c, const std::string
                                               std::vector<document_input>& documents) {
   document_put put(c, collection, documents);
   co_return co_await put.run();
+}
+
+reply<void> patch_metadata(ops::context& c, const std::string& collection, const std::string& id, json_value patch) {
+  const auto apply = [patch](std::string_view payload) { return merge_patch(payload, patch); };
+  const metadata_edit edit{apply, false, c.config.limits.payload_bytes_max};
+  const ops::document_planner plan = [&](const stored_document& stored) -> result<std::vector<operation>> {
+    if (!is_document(stored)) return document_not_found(id);
+    return plan_metadata_edit(stored, edit);
+  };
+  const auto is_retry = co_await c.db.has_outcome(c.scope);
+  if (!is_retry) co_return is_retry.error();
+  std::vector<std::string> ids(*is_retry ? 0 : 1, id);
+  if (const auto done = co_await ops::rewrite_documents(c, collection, std::move(ids), plan); !done) co_return done;
+  co_return co_await ops::record_request(c, collection);
 }
 
 reply<void> delete_document(ops::context& c, const std::string& collection, const std::string& id) {

@@ -4,12 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "actors/documents/stored_document.hpp"
 #include "actors/operations/context.hpp"
-
-namespace waggle {
-class embedding_jobs;
-}
+#include "actors/versions/stored_document.hpp"
 
 namespace waggle::documents {
 
@@ -24,6 +20,7 @@ struct document_input {
   version_info info;  ///< without a hash, it gets the SHA-256 of the text
   text_syntax syntax = text_syntax::markdown;
   std::optional<failure> invalid;
+  bool replaces = true;  ///< else CONFLICT if its id has a point, or a version with another hash
 };
 
 struct put_outcome {
@@ -36,6 +33,8 @@ struct put_outcome {
 /// QUEUE_FULL while the collection's backlog is at its limit.
 reply<std::vector<put_outcome>> put_documents(ops::context& c, const std::string& collection,
                                               std::vector<document_input>& documents);
+/// An RFC 7396 merge patch of the metadata of both its versions. VECTOR_NOT_FOUND.
+reply<void> patch_metadata(ops::context& c, const std::string& collection, const std::string& id, json_value patch);
 /// Both its versions. VECTOR_NOT_FOUND.
 reply<void> delete_document(ops::context& c, const std::string& collection, const std::string& id);
 
@@ -62,8 +61,8 @@ struct document_page {
   std::vector<document_summary> documents;  ///< without their metadata
   std::string next;                         ///< the `after` of the next page; "" at the end
 };
-reply<document_page> list_documents(ops::context& c, const embedding_jobs& jobs, const collection_reader& with_views,
-                                    const std::string& after, std::size_t limit);
+reply<document_page> list_documents(ops::context& c, const collection_reader& with_views, const std::string& after,
+                                    std::size_t limit);
 
 /// Waits up to `wait_ms` for at most `chunks_max` chunks to be left.
 reply<backlog> await_backlog(ops::context& c, const std::string& collection, std::uint64_t chunks_max, int wait_ms);

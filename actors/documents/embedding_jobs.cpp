@@ -66,16 +66,6 @@ std::string embedding_jobs::stall_of(const tenant_id& tenant, collection_id coll
   return found == own->second.end() ? std::string() : found->second;
 }
 
-boost::asio::awaitable<void> embedding_jobs::await_searchable(tenant_id tenant) const {
-  std::shared_ptr<const documents::step_marks> marks;
-  {
-    const std::lock_guard guard(lock_);
-    if (const auto found = marks_.find(tenant); found != marks_.end()) marks = found->second;
-  }
-  if (!marks) co_return;
-  for (const auto mark = marks->now(); marks->is_open(mark);) co_await sleep_for(std::chrono::milliseconds(1));
-}
-
 void embedding_jobs::note_round(const tenant_id& tenant, collection_id collection, const failure* why) {
   const bool stalls = why != nullptr && why->code != ec::conflict && why->code != ec::precondition_failed &&
                       why->code != ec::collection_not_found && why->code != ec::shutting_down;
@@ -168,21 +158,15 @@ boost::asio::awaitable<embedding_jobs::tenants> embedding_jobs::scan() {
 }
 
 boost::asio::awaitable<result<void>> embedding_jobs::run(durable_job& job) {
-  const auto marks = std::make_shared<documents::step_marks>();
-  {
-    const std::lock_guard guard(lock_);
-    marks_[job.slot.owner] = marks;
-  }
-  if (const bool is_done = co_await work_off(job, *marks); !is_done) look_again(job.slot.owner);
+  if (const bool is_done = co_await work_off(job); !is_done) look_again(job.slot.owner);
   {
     const std::lock_guard guard(lock_);
     stalls_.erase(job.slot.owner);
-    marks_.erase(job.slot.owner);
   }
   co_return result<void>();
 }
 
-boost::asio::awaitable<bool> embedding_jobs::work_off(durable_job& job, documents::step_marks& marks) {
+boost::asio::awaitable<bool> embedding_jobs::work_off(durable_job& job) {
   constexpr std::chrono::milliseconds idle_pause(100);
   const auto tenant = job.slot.owner;
   const auto who = co_await with_.grants.grant(tenant);
@@ -196,8 +180,7 @@ boost::asio::awaitable<bool> embedding_jobs::work_off(durable_job& job, document
     std::int64_t pause_us = 0;
     // The collections take turns.
     for (const auto& collection : *backlogs) {
-      auto& one =
-          workers.try_emplace(collection.id, paced_worker{{with_.db, *who, job.stop_flag(), marks}}).first->second;
+      auto& one = workers.try_emplace(collection.id, paced_worker{{with_.db, *who, job.stop_flag()}}).first->second;
       if (with_.node.time.steady_us() >= one.resumes_us) {
         const auto worked = co_await one.worker.run_round(collection);
         const auto why = worked ? failure() : worked.error();

@@ -9,7 +9,6 @@
 #include <string>
 #include <vector>
 
-#include "actors/documents/step_marks.hpp"
 #include "actors/jobs/job_runner.hpp"
 #include "storage/apply/collection_record.hpp"
 
@@ -38,8 +37,6 @@ class embedding_jobs {
   void wake(const tenant_id& tenant);
   /// Why the collection's last round on this node has failed; "" if it has not.
   std::string stall_of(const tenant_id& tenant, collection_id collection) const;
-  /// Ends when searches see all that the tenant's job has stored so far.
-  boost::asio::awaitable<void> await_searchable(tenant_id tenant) const;
 
  private:
   using tenants = std::vector<tenant_id>;
@@ -52,7 +49,7 @@ class embedding_jobs {
   result<std::vector<collection_record>> find_backlogs(const tenant_context& who) const;
   boost::asio::awaitable<result<void>> run(durable_job& job);
   /// False if it has left work.
-  boost::asio::awaitable<bool> work_off(durable_job& job, documents::step_marks& marks);
+  boost::asio::awaitable<bool> work_off(durable_job& job);
   bool may_work(const tenant_id& tenant) const;
   void look_again(const tenant_id& tenant);
   void note_round(const tenant_id& tenant, collection_id collection, const failure* why);
@@ -62,7 +59,6 @@ class embedding_jobs {
   /// Tenants that may have staged chunks, with a sum of their usage when they were last looked at.
   std::map<tenant_id, std::optional<std::uint64_t>> candidates_;
   std::map<tenant_id, std::map<collection_id, std::string>> stalls_;
-  std::map<tenant_id, std::shared_ptr<const documents::step_marks>> marks_;  ///< of the running jobs
   // Only the scan uses these.
   std::uint64_t news_ = 0;
   std::optional<std::int64_t> refreshed_us_;

@@ -1,8 +1,7 @@
 documents_deps = [operations_dep, jobs_dep]
 documents_lib = static_library('waggle_documents',
-  custom_target(kwargs: core_unit, output: 'versions.unity.cpp', input: ['chunk_payloads.cpp', 'version_plans.cpp']),
   custom_target(kwargs: async_unit, output: 'documents.unity.cpp', input: [
-    'document_reads.cpp', 'document_writes.cpp', 'stored_document.cpp', 'version_drafts.cpp']),
+    'document_reads.cpp', 'document_writes.cpp', 'version_drafts.cpp']),
   custom_target(kwargs: async_unit, output: 'embedding_jobs.unity.cpp', input: [
     'backlog_worker.cpp', 'embedding_jobs.cpp', 'model_calls.cpp']),
   custom_target(kwargs: async_unit, output: 'reembedding.unity.cpp', input: [

@@ -4,7 +4,7 @@
 #include <deque>
 
 #include "actors/documents/documents.hpp"
-#include "actors/documents/version_plans.hpp"
+#include "actors/versions/version_plans.hpp"
 
 namespace waggle::documents {
 

@@ -128,9 +128,6 @@ reply<std::vector<operation>> plan_text_update(context& c, const collection_read
     if (!chunks) return chunks.error();
     if (chunks->empty()) return failure(ec::vector_not_found, "Vector '" + update.id + "' not found");
     json_parser parser;
-    if (const auto first = parser.parse(chunks->front().data.payload); first && (*first)["document_chunks"].present())
-      return failure::validation(
-          "id", "'" + update.id + "' is a document; change it with PUT /collections/{name}/documents/{id}");
     if (const auto given = parser.parse(update.payload.value_or("{}")))
       for (const std::string name : {"parent_id", "chunk_index"})
         if ((*given)[name].present())

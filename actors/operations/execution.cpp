@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/operations/hidden_members.hpp"
 #include "actors/operations/lost_vectors.hpp"
 #include "actors/operations/marked_hashes.hpp"
 #include "actors/operations/query_stages.hpp"
@@ -15,6 +16,7 @@ namespace {
 /// A search counts last, because an interrupted job runs again.
 result<void> deliver(call_context& scope, const query_request& plan, query_result& found, const result_sink& sink) {
   const auto results = found.size(), visited_nodes = found.explain.visited_nodes;
+  hide_document_sources(found);
   auto taken = sink(found);
   // As released: an answer that is too large counts as a search only in the native API.
   if (taken || plan.dialect == query_dialect::native) scope.saw_results(results, visited_nodes);
@@ -119,6 +121,7 @@ std::optional<query_result> batch_execution::take_finished(std::size_t index) {
                           std::ranges::any_of(points->second, [](const auto& one) { return one.row.vectors_unread; });
   if (plans_[index]->show.vector && needs_disk) return std::nullopt;
   query_result found{std::move(points->second)};
+  hide_document_sources(found);
   scanned_.erase(points);
   note_limit(c_.scope, *plans_[index]);
   c_.scope.saw_results(found.size(), 0);

@@ -1,25 +1,64 @@
 // Deleting and expiring the points and chunked texts that a request lists.
+#include <algorithm>
+#include <map>
 #include <set>
 
 #include "actors/operations/chunked_texts.hpp"
+#include "actors/operations/document_rewrites.hpp"
 #include "actors/operations/uuid_ids.hpp"
 #include "actors/operations/write_run.hpp"
+#include "actors/versions/version_edits.hpp"
 
 namespace waggle::ops {
 namespace {
 
-/// One chunk supplies a text's item, and an empty replacement, which has no items, removes whatever else there is by
-/// then. So the outcome also fits a retry, which finds no chunks any more.
+/// What the listed ids stand for beside their own points.
+struct deleted_parents {
+  std::set<std::string> all;
+  std::map<std::string, document_op> pending;  ///< the documents that have such a version
+};
+
+result<deleted_parents> find_deleted_parents(const collection_reader& reader, const std::vector<std::string>& ids) {
+  const std::set<std::string> listed(ids.begin(), ids.end());
+  auto candidates = unpublished_among(reader, ids);
+  if (!candidates) return candidates.error();
+  candidates->insert(candidates->end(), ids.begin(), ids.end());
+  deleted_parents found;
+  const auto visited = visit_parents(reader, *candidates, [&](const documents::stored_document& stored) {
+    const auto is_listed = [&listed](const documents::stored_chunk& one) { return listed.contains(one.data.id.str()); };
+    const bool is_named = listed.contains(stored.id);
+    const bool loses_all = !stored.current.empty() && std::ranges::all_of(stored.current, is_listed);
+    if ((is_named || loses_all) && documents::has_generated_chunks(stored)) found.all.insert(stored.id);
+    if (is_named && stored.pending) found.pending.emplace(stored.id, documents::plan_deletion(stored));
+  });
+  if (!visited) return visited.error();
+  return found;
+}
+
+/// One operation supplies a text's item, and an empty replacement, which has no items, removes whatever else there is
+/// by then. So the outcome also fits a retry, which finds no chunks any more.
 result<std::vector<operation>> plan_deletion(const write_run& run) {
   auto ids = stored_target_ids(run);
   if (!ids) return ids.error();
   const auto texts = run.reader ? texts_among(*run.reader, *ids) : chunks_by_text();
   if (!texts) return texts.error();
-  for (auto& id : *ids)
-    if (const auto text = texts->find(id); text != texts->end()) id = text->second.front();
+  auto parents = run.reader ? find_deleted_parents(*run.reader, *ids) : deleted_parents();
+  if (!parents) return parents.error();
   std::vector<operation> ops;
-  ops.emplace_back(delete_points_op{std::move(*ids), {}});
-  for (const auto& text : *texts) ops.emplace_back(replace_text_op{text.first, {}});
+  ops.emplace_back(delete_points_op{});
+  for (auto& id : *ids) {
+    if (auto document = parents->pending.extract(id)) {
+      ops.emplace_back(std::move(document.mapped()));
+      ops.emplace_back(delete_points_op{});
+      continue;
+    }
+    if (const auto text = texts->find(id); text != texts->end()) {
+      parents->all.insert(id);
+      id = text->second.front();
+    }
+    std::get<delete_points_op>(ops.back()).ids.push_back(std::move(id));
+  }
+  for (const auto& id : parents->all) ops.emplace_back(replace_text_op{id, {}});
   return ops;
 }
 
@@ -63,8 +102,11 @@ reply<void> delete_listed(write_run& run) {
   auto planning = run.c.db.read_disk(run.c.scope, [&run] { return plan_deletion(run); });
   auto ops = co_await std::move(planning);
   if (!ops) co_return ops.error();
-  const auto done = co_await run.commit(std::move(*ops));
+  auto done = co_await run.commit(std::move(*ops));
   if (!done) co_return done.error();
+  // An embedding step has changed that document since it was read, and the empty replacement has deleted it.
+  for (auto& item : done->items)
+    if (item.code == ec::precondition_failed) item.code = ec::ok;
   if (run.is_native()) {
     if (auto settled = run.settle(*done); !settled) co_return settled;
   } else if (auto refused = first_refusal(*done)) {
@@ -76,7 +118,10 @@ reply<void> delete_listed(write_run& run) {
 
 reply<void> expire_listed(write_run& run, const expiry_change& change) {
   const auto& ids = run.request.target.ids;
-  auto finding = run.c.db.read_disk(run.c.scope, [&] { return texts_among(*run.reader, ids); });
+  auto finding = run.c.db.read_disk(run.c.scope, [&]() -> result<chunks_by_text> {
+    if (auto ready = check_none_pending(*run.reader, ids, "its expiry cannot be set"); !ready) return ready.error();
+    return texts_among(*run.reader, ids);
+  });
   const auto texts = co_await std::move(finding);
   if (!texts) co_return texts.error();
   std::vector<operation> ops;

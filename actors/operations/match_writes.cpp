@@ -6,10 +6,14 @@
 
 #include "actors/client/refusal.hpp"
 #include "actors/operations/conflict_backoff.hpp"
+#include "actors/operations/derived_texts.hpp"
 #include "actors/operations/lost_vectors.hpp"
 #include "actors/operations/write_run.hpp"
 #include "actors/runtime/spare_memory.hpp"
+#include "actors/versions/chunk_metadata.hpp"
+#include "actors/versions/chunk_payloads.hpp"
 #include "base/clock.hpp"
+#include "base/joined_content.hpp"
 #include "base/uuid.hpp"
 #include "storage/apply/snapshot_task.hpp"
 #include "storage/payload/payload.hpp"
@@ -31,6 +35,7 @@ struct match_round {
   std::uint64_t matched = 0, changed = 0, outdated = 0;
 
   void report(const std::string& id, ec code) {
+    if (run.written_documents.contains(documents::document_of(id))) return;
     ++matched;
     changed += code == ec::ok;
     outdated += code == ec::precondition_failed;
@@ -138,6 +143,23 @@ reply<void> commit_matches(match_round& write, match_queue& matches) {
   co_return co_await replay_staging(write, *done);
 }
 
+/// Whether the patch may change more than the metadata of the row.
+bool may_change_text(json_value patch, const row_fields& row) {
+  if (row.payload.find(joined_content_mark) != std::string_view::npos) return true;
+  if (!patch.is_object()) return false;
+  bool names_own = false;
+  for (const auto member : patch.as_object()) names_own = names_own || documents::is_chunk_member(member.key, true);
+  return names_own;
+}
+
+result<void> check_patched_text(const write_run& run, json_value patch, const row_fields& row) {
+  const auto patched = merge_patch(row.payload, patch);
+  if (!patched) return {};  // apply reports that
+  if (documents::is_document_chunk(row.id, row.payload))
+    return documents::check_members_kept(row.id, row.payload, *patched, false);
+  return check_text_kept(run.reader->record(), row.id, row.payload, *patched);
+}
+
 /// Apply knows no payload limit. Each point is patched only while it is what it was here.
 match_queue::row_check patch_check(const write_run& run, json_value patch, std::size_t patch_bytes) {
   return [&run, patch, patch_bytes, total = std::uint64_t{0}](const row_fields& row) mutable -> result<void> {
@@ -146,6 +168,8 @@ match_queue::row_check patch_check(const write_run& run, json_value patch, std::
     if (total > total_max && !run.request.dry_run)
       return failure(ec::payload_too_large,
                      "The patch, counted once per matching point, exceeds 512 MiB; match fewer points");
+    if (may_change_text(patch, row))
+      if (auto kept = check_patched_text(run, patch, row); !kept) return kept;
     const auto bytes_max = run.c.config.limits.payload_bytes_max;
     if (row.payload.size() + patch_bytes <= bytes_max) return {};
     const auto merged = merge_patch(row.payload, patch, bytes_max);

@@ -9,7 +9,7 @@ query_lib = static_library('waggle_query',
     'retriever.cpp']),
   include_directories: root_inc, dependencies: query_deps)
 query_dep = declare_dependency(link_with: query_lib, dependencies: query_deps)
-operations_deps = [query_dep, bm25_vectors_dep, client_dep, metering_dep, tenancy_dep]
+operations_deps = [query_dep, bm25_vectors_dep, client_dep, metering_dep, tenancy_dep, versions_dep]
 operations_lib = static_library('waggle_operations',
   custom_target(kwargs: async_unit, output: 'inference.unity.cpp', input: ['inference.cpp']),
   custom_target(kwargs: async_unit, output: 'reads.unity.cpp', input: [
@@ -22,5 +22,7 @@ operations_lib = static_library('waggle_operations',
   custom_target(kwargs: async_unit, output: 'write_run.unity.cpp', input: [
     'listed_writes.cpp', 'match_writes.cpp', 'payload_edits.cpp', 'point_rewrites.cpp', 'point_updates.cpp', 'rewrite_steps.cpp',
     'text_filters.cpp', 'upsert.cpp', 'write.cpp', 'write_run.cpp']),
+  custom_target(kwargs: async_unit, output: 'document_rewrites.unity.cpp', input: [
+    'derived_texts.cpp', 'document_rewrites.cpp', 'document_updates.cpp', 'pending_writes.cpp']),
   cpp_args: hot_args, include_directories: root_inc, dependencies: operations_deps)
 operations_dep = declare_dependency(link_with: operations_lib, dependencies: operations_deps)

@@ -2,21 +2,16 @@
 #include <set>
 
 #include "actors/operations/chunked_texts.hpp"
+#include "actors/operations/derived_texts.hpp"
 #include "actors/operations/marked_hashes.hpp"
 #include "actors/operations/payload_parts.hpp"
 #include "actors/operations/write_run.hpp"
+#include "actors/versions/chunk_metadata.hpp"
+#include "actors/versions/chunk_payloads.hpp"
+#include "storage/text/text_fields.hpp"
 
 namespace waggle::ops {
 namespace {
-
-result<std::string> edited_payload(const write_run& run, std::string_view stored) {
-  const auto& change = run.request.change;
-  if (const auto* merge = std::get_if<payload_merge>(&change))
-    return set_payload(stored, merge->key, merge->members, run.c.config.limits.payload_bytes_max);
-  if (const auto* deletion = std::get_if<payload_key_deletion>(&change)) return erase_keys(stored, deletion->keys);
-  if (const auto* overwrite = std::get_if<payload_overwrite>(&change)) return overwrite->payload;
-  return std::string();
-}
 
 /// The content of a chunked text is spread over its chunks, so an edit cannot change it. An overwrite may omit it.
 result<void> check_content_kept(const write_run& run, const std::string& id) {
@@ -26,6 +21,9 @@ result<void> check_content_kept(const write_run& run, const std::string& id) {
   const auto& before = chunks->front().data.payload;
   const auto after = edited_payload(run, before);
   if (!after) return after.error();
+  if (documents::is_document_chunk(id, before))
+    return documents::check_members_kept(id, before, *after, replaces_payloads(run.request),
+                                         content_in(join_chunks(id, *chunks).data.payload));
   const auto content = content_in(*after);
   if (content == content_in(before) || (content.empty() && run.request.is<payload_overwrite>())) return {};
   if (content == content_in(join_chunks(id, *chunks).data.payload)) return {};
@@ -38,8 +36,10 @@ struct edited_points {
 };
 
 result<edited_points> find_edited_points(const write_run& run) {
-  const auto listed = stored_target_ids(run);
+  auto listed = stored_target_ids(run);
   if (!listed) return listed.error();
+  std::erase_if(*listed,
+                [&run](const std::string& id) { return run.written_documents.contains(documents::document_of(id)); });
   auto expanded = expand_texts(*run.reader, *listed);
   if (!expanded) return expanded.error();
   std::set<std::string> chunks(expanded->begin(), expanded->end());
@@ -50,7 +50,41 @@ result<edited_points> find_edited_points(const write_run& run) {
   return edited_points{std::move(*expanded), std::move(chunks)};
 }
 
+/// `of_text`: the request names the chunk's text, for which `check_content_kept` has looked at the edit.
+result<std::string> plan_payload(const write_run& run, const point& stored, bool of_text) {
+  const auto& id = stored.id.str();
+  const auto& record = run.reader->record();
+  auto payload = edited_payload(run, stored.payload);
+  if (!payload) return payload;
+  if (may_have_marked_hashes(record) && is_marked(stored.payload))
+    if (auto marked = set_mark(*payload, true); !marked) return marked.error();
+  if (documents::is_document_chunk(id, stored.payload)) {
+    if (!of_text)
+      if (auto kept = documents::check_members_kept(id, stored.payload, *payload, replaces_payloads(run.request));
+          !kept)
+        return kept.error();
+    return documents::with_metadata(stored.payload, *payload);
+  }
+  if (of_text) return with_chunk_members(stored.payload, *payload);
+  if (stored.vector.empty()) {
+    const auto text = has_joined_content(*payload) ? rejoined_content(record, stored.payload, *payload) : std::nullopt;
+    return text ? with_joined_content(*payload, *text, run.c.config.limits.payload_bytes_max) : payload;
+  }
+  if (auto kept = check_text_kept(record, id, stored.payload, *payload); !kept) return kept.error();
+  return payload;
+}
+
 }  // namespace
+
+result<std::string> edited_payload(const write_run& run, std::string_view stored) {
+  const auto& change = run.request.change;
+  if (const auto* merge = std::get_if<payload_merge>(&change))
+    return set_payload(stored, merge->key, merge->members, run.c.config.limits.payload_bytes_max);
+  if (const auto* deletion = std::get_if<payload_key_deletion>(&change)) return erase_keys(stored, deletion->keys);
+  if (const auto* overwrite = std::get_if<payload_overwrite>(&change)) return overwrite->payload;
+  if (const auto* patch = std::get_if<payload_patch>(&change)) return merge_patch(stored, patch->patch);
+  return std::string();
+}
 
 reply<void> edit_payloads(write_run& run) {
   const auto& matching = run.request.target.matching;
@@ -62,11 +96,9 @@ reply<void> edit_payloads(write_run& run) {
   rewrite.plan = [&](std::size_t, const std::string& id, const point* stored) -> point_rewrite::planned {
     std::optional<update_point_op> op;
     if (stored == nullptr || !meets(still_matches, id, stored)) return op;
-    auto payload = edited_payload(run, stored->payload);
+    auto payload = plan_payload(run, *stored, chunks.contains(id));
     if (!payload) return payload.error();
-    if (may_have_marked_hashes(run.reader->record()) && is_marked(stored->payload))
-      if (auto marked = set_mark(*payload, true); !marked) return marked.error();
-    op.emplace().payload = chunks.contains(id) ? with_chunk_members(stored->payload, *payload) : std::move(*payload);
+    op.emplace().payload = std::move(*payload);
     return op;
   };
   if (matching) co_return co_await rewrite_matches(run, rewrite);
@@ -79,7 +111,8 @@ reply<void> edit_payloads(write_run& run) {
   if (!is_retry) co_return is_retry.error();
   rewrite.must_exist = !*is_retry;
   const auto done = co_await rewrite_points(run, std::move(found->ids), rewrite);
-  if (!done || !*is_retry || run.has_committed()) co_return done;
+  const bool needs_outcome = *is_retry || (!run.written_documents.empty() && !run.c.scope.request_key().empty());
+  if (!done || !needs_outcome || run.has_committed()) co_return done;
   co_return co_await mark_complete(run);
 }
 

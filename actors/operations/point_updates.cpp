@@ -3,6 +3,8 @@
 #include <map>
 
 #include "actors/operations/chunked_texts.hpp"
+#include "actors/operations/derived_texts.hpp"
+#include "actors/operations/document_rewrites.hpp"
 #include "actors/operations/marked_hashes.hpp"
 #include "actors/operations/uuid_ids.hpp"
 #include "actors/operations/vector_source.hpp"
@@ -29,21 +31,24 @@ std::vector<std::string> updated_ids(const point_updates& change) {
 
 /// Puts the new or the kept text into the payload. If that needs the stored payload, `op` is bound to its version.
 reply<void> merge_content(write_run& run, update_point_op& op, const std::optional<std::string>& text) {
-  std::string stored;
+  std::optional<point_record> old;
   if (!text || !op.payload) {
-    auto reading = run.c.db.read_disk(run.c.scope, [&] { return run.reader->get(op.id); });
-    auto old = co_await std::move(reading);
-    if (!old) co_return old.error();
-    if (!*old) co_return run.missing_point(op.id);
-    if (!op.if_version) op.if_version = (*old)->seq.value;
-    stored = std::move((*old)->data.payload);
+    const auto take = [&old](const std::string& /*id*/, std::optional<point_record>& found) {
+      old = std::move(found);
+      return true;
+    };
+    auto reading = run.c.db.read_disk(run.c.scope, [&] { return run.reader->get_each({&op.id, 1}, take, false); });
+    if (const auto read = co_await std::move(reading); !read) co_return read;
+    if (!old && text) co_return run.missing_point(op.id);
   }
+  const auto stored = old ? old->data.payload : std::string();
   std::optional<std::string> kept;
   if (!text) {
     auto content = text_content(stored);
     if (!content || !*content) co_return result<void>();
     kept = std::move(*content);
   }
+  if (old && !op.if_version) op.if_version = old->seq.value;
   auto merged =
       with_content(op.payload ? *op.payload : stored, text ? *text : *kept, run.c.config.limits.payload_bytes_max);
   if (!merged) co_return merged.error();
@@ -93,6 +98,31 @@ std::optional<std::string> new_text_of(const point_update& update) {
   if (update.text || !update.payload) return update.text;
   auto content = content_in(*update.payload);
   return content.empty() ? std::nullopt : std::optional(std::move(content));
+}
+
+/// Where the stored content is a copy of the text fields, an update that changes those brings a new text. Blocking.
+result<void> rejoin_contents(const write_run& run, std::vector<point_update>& updates) {
+  const auto& record = run.reader->record();
+  if (!record.schema()->analysis().fields) return {};
+  for (auto& update : updates) {
+    const auto rejoin = [&](const std::string& /*id*/, std::optional<point_record>& stored) {
+      if (!stored || !update.payload) return true;
+      const auto before = content_in(stored->data.payload);
+      if (!update.keep_content && content_in(*update.payload) != before) return true;
+      auto text = rejoined_content(record, stored->data.payload, *update.payload);
+      if (!text || text->empty()) return true;
+      auto payload = with_joined_content(*update.payload, *text, run.c.config.limits.payload_bytes_max);
+      if (payload)
+        update.payload = std::move(*payload);
+      else
+        update.invalid = payload.error();
+      if (*text != before) update.text = std::move(text);
+      return true;
+    };
+    if (update.invalid || update.text || !update.payload) continue;
+    if (auto read = run.reader->get_each({&update.id, 1}, rejoin, false); !read) return read;
+  }
+  return {};
 }
 
 /// Whether each update makes a new vector from its `text`, which a changed content becomes. Word hashes replace only
@@ -242,10 +272,13 @@ reply<void> update_by_exact_ids(write_run& run, point_updates& change) {
     co_return failure(
         ec::not_implemented,
         "config.atomic: each update succeeds or fails independently; remove it and check each item's status");
+  const auto of_documents = co_await update_documents(run, change);
+  if (!of_documents) co_return of_documents.error();
   std::vector<bool> embeds;
   auto finding = run.c.db.read_disk(run.c.scope, [&]() -> result<chunks_by_text> {
     auto chunked = texts_among(*run.reader, updated_ids(change));
     if (!chunked) return chunked;
+    if (auto joined = rejoin_contents(run, change.items); !joined) return joined.error();
     auto decided = decide_embeddings(*run.reader, change.items, *chunked);
     if (!decided) return decided.error();
     embeds = std::move(*decided);
@@ -260,6 +293,11 @@ reply<void> update_by_exact_ids(write_run& run, point_updates& change) {
   std::size_t bytes = 0;  // an update by text has all of the point's payload
   for (auto& update : change.items) {
     const auto place = run.out.items.size();
+    if (const auto document = of_documents->find(place); document != of_documents->end() && !update.invalid) {
+      run.accept(update.id, 0);
+      run.out.done += document->second;
+      continue;
+    }
     const bool is_embedded = embeds[place];
     auto planned = co_await plan_update(run, update, texts->contains(update.id), is_embedded, (*embedded)[place]);
     if (!planned && (run.fails_whole() || planned.error().code == ec::deadline_exceeded)) co_return planned.error();
@@ -274,6 +312,7 @@ reply<void> update_by_exact_ids(write_run& run, point_updates& change) {
     run.accept(update.id, item_ids.size() - run.accepted_points());
     std::ranges::move(*planned, std::back_inserter(ops));
   }
+  if (ops.empty() && run.out.done > 0) co_return co_await record_request(run.c, run.name);
   if (ops.empty()) co_return result<void>();
   auto done = co_await run.commit(std::move(ops));
   if (!done) co_return done.error();

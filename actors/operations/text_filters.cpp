@@ -1,6 +1,8 @@
 #include "actors/operations/text_filters.hpp"
 
 #include "actors/operations/chunked_texts.hpp"
+#include "actors/operations/document_rewrites.hpp"
+#include "actors/versions/version_edits.hpp"
 #include "base/text_out.hpp"
 #include "storage/payload/filter_walk.hpp"
 
@@ -28,9 +30,22 @@ void write_with_chunks(json_writer& w, json_value json, const chunks_by_text& te
   }
 }
 
+result<void> add_pending_chunks(const collection_reader& reader, const std::vector<std::string>& ids,
+                                chunks_by_text& texts) {
+  const auto unpublished = unpublished_among(reader, ids);
+  if (!unpublished) return unpublished.error();
+  for (const auto& id : *unpublished) {
+    const auto stored = documents::read_document(reader, id);
+    if (!stored) return stored.error();
+    for (const auto& chunk : documents::pending_points(*stored)) texts[id].push_back(chunk.id.str());
+  }
+  return {};
+}
+
 result<void> expand_filter(const collection_reader& reader, const std::vector<std::string>& ids, filter& accept) {
-  const auto texts = texts_among(reader, ids);
+  auto texts = texts_among(reader, ids);
   if (!texts) return texts.error();
+  if (auto added = add_pending_chunks(reader, ids, *texts); !added) return added;
   if (texts->empty()) return {};
   json_parser parser;
   const auto given = parser.parse(accept.json());

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "actors/operations/chunked_texts.hpp"
+#include "actors/operations/document_rewrites.hpp"
 #include "actors/operations/transfer.hpp"
 #include "actors/operations/vector_source.hpp"
 #include "actors/operations/write_support.hpp"
@@ -182,6 +183,8 @@ bool may_round(const vector_schema& from, const vector_schema& to) {
 
 /// Appends the stored points of `ids` to `wish.ids`. Blocking.
 result<std::vector<transfer_item>> plan_transfer(const std::vector<std::string>& ids, const collection_reader& to, transfer_wish& wish) {
+  if (auto ready = check_none_pending(to, ids, "nothing can be copied over it"); !ready) return ready.error();
+  if (auto ready = wish.remove ? check_none_pending(*wish.from, ids, "it cannot be moved") : result<void>(); !ready) return ready.error();
   auto texts = texts_among(*wish.from, ids);
   if (!texts) return texts.error();
   auto old_texts = texts_among(to, ids);

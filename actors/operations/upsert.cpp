@@ -1,11 +1,13 @@
 // The upsert of vectors and texts: name and cut, embed, open or create, fit, commit.
 #include <algorithm>
+#include <set>
 
-#include "actors/operations/chunked_texts.hpp"
+#include "actors/operations/document_rewrites.hpp"
 #include "actors/operations/marked_hashes.hpp"
 #include "actors/operations/uuid_ids.hpp"
 #include "actors/operations/vector_source.hpp"
 #include "actors/operations/write_run.hpp"
+#include "actors/versions/version_edits.hpp"
 #include "base/uuid.hpp"
 #include "storage/apply/records.hpp"
 #include "storage/json/point_request.hpp"
@@ -286,14 +288,26 @@ void report_upserted(const point_upsert& change, const write_outcome& outcome, w
   }
 }
 
+/// The ids of given points that have the chunks of a text or document, which they replace.
+reply<std::set<std::string>> find_replaced_texts(write_run& run, const point_upsert& change) {
+  std::vector<std::string> ids;
+  for (const auto& item : change.items)
+    if (const auto* p = std::get_if<point>(&item)) ids.push_back(p->id.str());
+  std::set<std::string> replaced;
+  if (ids.empty()) co_return replaced;
+  const auto note = [&replaced](const documents::stored_document& stored) {
+    if (documents::has_generated_chunks(stored)) replaced.insert(stored.id);
+  };
+  auto finding = run.c.db.read_disk(run.c.scope, [&] { return visit_parents(*run.reader, ids, note); });
+  if (const auto found = co_await std::move(finding); !found) co_return found.error();
+  co_return replaced;
+}
+
 reply<void> commit_items(write_run& run, point_upsert& change) {
+  const auto replaced = co_await find_replaced_texts(run, change);
+  if (!replaced) co_return replaced.error();
   std::vector<operation> ops;
-  if (!change.replaced_texts.empty()) {
-    auto finding = run.c.db.read_disk(run.c.scope, [&] { return texts_among(*run.reader, change.replaced_texts); });
-    const auto texts = co_await std::move(finding);
-    if (!texts) co_return texts.error();
-    for (const auto& text : *texts) ops.emplace_back(replace_text_op{text.first, {}});
-  }
+  for (const auto& id : *replaced) ops.emplace_back(replace_text_op{id, {}});
   append_upserts(run, change, ops);
   if (ops.empty()) co_return result<void>();
   const auto done = co_await run.commit(std::move(ops));
@@ -304,6 +318,11 @@ reply<void> commit_items(write_run& run, point_upsert& change) {
 }
 
 reply<void> commit_items_if(write_run& run, point_upsert& change) {
+  const auto texts = co_await find_replaced_texts(run, change);
+  if (!texts) co_return texts.error();
+  if (!texts->empty() && run.request.condition.updates)
+    co_return failure::validation(
+        "points", "'" + *texts->begin() + "' is a chunked text, which no condition can test; replace it without one");
   const auto points = all_points(change);
   std::vector<std::string> ids;
   ids.reserve(points.size());
@@ -311,7 +330,7 @@ reply<void> commit_items_if(write_run& run, point_upsert& change) {
   point_rewrite rewrite;
   rewrite.plan = [&](std::size_t place, const std::string& id, const point* stored) -> point_rewrite::planned {
     std::optional<update_point_op> op;
-    if (meets(run.request.condition, id, stored)) op.emplace().replacement = *points[place];
+    if (!texts->contains(id) && meets(run.request.condition, id, stored)) op.emplace().replacement = *points[place];
     return op;
   };
   co_return co_await rewrite_points(run, std::move(ids), rewrite);

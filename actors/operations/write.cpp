@@ -77,14 +77,21 @@ reply<void> record_conditional_embeddings(write_run& run) {
   co_return co_await run.pay_for_documents(no_points);
 }
 
+reply<void> write_selected(write_run& run) {
+  if (const auto done = co_await write_pending_documents(run); !done) co_return done;
+  if (!run.request.is<point_deletion>() && !run.request.is<payload_patch>()) co_return co_await edit_payloads(run);
+  const auto done = co_await write_matches(run);
+  if (done) report_written_documents(run);
+  co_return done;
+}
+
 reply<void> run_change(write_run& run) {
   auto& request = run.request;
   if (auto* change = std::get_if<point_upsert>(&request.change)) return upsert(run, *change);
   if (auto* change = std::get_if<point_updates>(&request.change)) return update_listed(run, *change);
   if (const auto* change = std::get_if<vector_deletion>(&request.change)) return erase_vectors(run, *change);
   if (const auto* change = std::get_if<expiry_change>(&request.change)) return expire_listed(run, *change);
-  if (!request.is<point_deletion>() && !request.is<payload_patch>()) return edit_payloads(run);
-  return request.target.matching ? write_matches(run) : delete_listed(run);
+  return request.is<point_deletion>() && !request.target.matching ? delete_listed(run) : write_selected(run);
 }
 
 reply<void> run_change_once(write_run& run) {

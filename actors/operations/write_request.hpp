@@ -41,9 +41,9 @@ struct write_target {
 using upsert_item = std::variant<point, text_item, failure>;
 struct point_upsert {
   std::vector<upsert_item> items;
-  std::vector<std::string> replaced_texts;  ///< ids of points that take the place of a chunked text, if there is one
-  bool creates_collection = false;          ///< if it is missing, and the caller may
-  bool needs_collection = true;             ///< also when no item is valid
+  bool has_contents = false;        ///< a point with an id has come with a `text` beside its vector
+  bool creates_collection = false;  ///< if it is missing, and the caller may
+  bool needs_collection = true;     ///< also when no item is valid
 };
 point_upsert upsert_of(std::vector<point> points);
 
@@ -58,7 +58,7 @@ struct point_update {
   std::optional<std::string> text;  ///< replaces the content, and a vector that the collection has made
   std::optional<std::uint64_t> if_version;
   sparse_vector sparse;       ///< if given, it must be the stored one
-  bool keep_content = false;  ///< the payload is metadata beside the stored text
+  bool keep_content = false;  ///< the payload does not name `content`, so the stored one stays
   std::optional<failure> invalid;
 };
 struct point_updates {

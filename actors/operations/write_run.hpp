@@ -28,6 +28,12 @@ class write_run {
   text_write embeddings;
   embedded_sizes document_bytes;  ///< what a provider has embedded, by the place of the point in the request
   write_result out;
+  /// What `write_pending_documents` has changed.
+  struct written_document {
+    std::vector<std::string> ids;     ///< of the chunks, as they are reported
+    std::size_t visible_matches = 0;  ///< among the chunks that searches saw
+  };
+  std::map<std::string, written_document, std::less<>> written_documents;
 
   bool is_native() const { return request.dialect == write_dialect::native; }
   bool fails_whole() const { return request.on_failure == failure_mode::whole; }
@@ -82,6 +88,20 @@ reply<void> edit_payloads(write_run& run);
 /// Deletes or patches. Atomic; in a distributed collection, per shard.
 reply<void> write_matches(write_run& run);
 
+/// Before a payload edit, or a delete or patch by filter: does it to the selected documents that have a pending
+/// version.
+reply<void> write_pending_documents(write_run& run);
+/// After a delete or patch by filter.
+void report_written_documents(write_run& run);
+/// Does the updates that name documents, or marks them as invalid. Returns the chunks of each, by its place.
+reply<std::map<std::size_t, std::size_t>> update_documents(write_run& run, point_updates& change);
+
+/// What the request's edit or patch makes of a payload.
+result<std::string> edited_payload(const write_run& run, std::string_view stored);
+/// Whether the edit makes a payload without regard to the stored one.
+inline bool replaces_payloads(const write_request& request) {
+  return request.is<payload_overwrite>() || request.is<payload_clearing>();
+}
 /// The target's ids as they are stored. It reads the disk.
 result<std::vector<std::string>> stored_target_ids(const write_run& run);
 

@@ -7,6 +7,7 @@
 #include "actors/documents/documents.hpp"
 #include "actors/documents/embedding_jobs.hpp"
 #include "actors/documents/reembedding.hpp"
+#include "actors/versions/open_steps.hpp"
 #include "base/crypto.hpp"
 #include "base/limits.hpp"
 #include "base/text_out.hpp"
@@ -111,15 +112,11 @@ result<int> read_wait_ms(const http_request& http) {
   return static_cast<int>(std::min<std::uint64_t>(*asked, limits::ask_deadline_ms_max));
 }
 
-answer get_document(document_context& c) {
-  const auto& id = c.scope.path_value(1);
-  const auto wait_ms = read_wait_ms(c.http());
-  if (!wait_ms) co_return wait_ms.error();
-  if (auto valid = check_document_id(id); !valid) co_return valid.error();
-  const auto found = co_await documents::get_document(c, c.scope.path_value(0), id, *wait_ms);
+answer show_document(document_context& c, const std::string& id, int wait_ms, bool wants_text) {
+  const auto found = co_await documents::get_document(c, c.scope.path_value(0), id, wait_ms);
   if (!found) co_return found.error();
-  co_await c.embedding.await_searchable(c.scope.who().tenant());
-  const bool with_text = found->text && c.http().parameter("with_text") != "false";
+  co_await documents::await_searchable(c.scope.who().tenant());
+  const bool with_text = found->text && wants_text;
   if (const auto room = c.scope.reserve_answer(with_text ? 2 * found->text->size() : 0); !room) co_return room.error();
   std::string out;
   json_writer w(out);
@@ -128,6 +125,29 @@ answer get_document(document_context& c) {
   if (with_text) w.member("text", *found->text);
   w.end_object();
   co_return json_response(std::move(out));
+}
+
+answer get_document(document_context& c) {
+  const auto& id = c.scope.path_value(1);
+  const auto wait_ms = read_wait_ms(c.http());
+  if (!wait_ms) co_return wait_ms.error();
+  if (auto valid = check_document_id(id); !valid) co_return valid.error();
+  const bool with_text = c.http().parameter("with_text") != "false";
+  co_return co_await show_document(c, id, *wait_ms, with_text);
+}
+
+answer patch_document(document_context& c) {
+  const auto& id = c.scope.path_value(1);
+  if (auto valid = check_document_id(id); !valid) co_return valid.error();
+  const auto body = co_await read_body(c);
+  if (!body) co_return body.error();
+  decoder d(body->root());
+  const auto patch = d.object({"metadata"});
+  if (!patch.present()) d.refuse("metadata", "is required");
+  if (d.failed()) co_return d.fault();
+  if (const auto done = co_await documents::patch_metadata(c, c.scope.path_value(0), id, patch); !done)
+    co_return done.error();
+  co_return co_await show_document(c, id, 0, false);
 }
 
 answer list_documents(document_context& c) {
@@ -150,7 +170,7 @@ answer list_documents(document_context& c) {
   std::size_t shown = 0;
   const auto enough_ms = c.scope.deadline_ms() * 3 / 4;
   do {
-    const auto page = co_await documents::list_documents(c, c.embedding, **reader, next, std::min(*limit, page_max));
+    const auto page = co_await documents::list_documents(c, **reader, next, std::min(*limit, page_max));
     if (!page) co_return page.error();
     for (const auto& one : page->documents) {
       if ((source && one.info.source != *source) || (status && name_of(one.status) != *status)) continue;
@@ -187,7 +207,7 @@ answer get_backlog(document_context& c) {
   const auto waiting = co_await documents::await_backlog(c, name, *until_chunks, *wait_ms);
   if (!waiting) co_return waiting.error();
   const auto& record = (*reader)->record();
-  co_await c.embedding.await_searchable(record.owner);
+  co_await documents::await_searchable(record.owner);
   if (waiting->chunks > 0) c.embedding.wake(record.owner);
   std::string out;
   json_writer w(out);
@@ -231,6 +251,8 @@ constinit const route_group<document_context> document_routes = {
     {"PUT", "/collections/{name}/documents/{id}", needs::write, "insert_text", put_document, "Put one document",
      R"({"text":"Scouts dance to show the way."})"},
     {"GET", "/collections/{name}/documents/{id}", needs::read, "get_vector", get_document, "Get a document and its status, or wait until it is embedded", ""},
+    {"PATCH", "/collections/{name}/documents/{id}", needs::write, "update_vector", patch_document, "Change a document's metadata at once, also in a pending version",
+     R"({"metadata":{"kind":"b"}})"},
     {"DELETE", "/collections/{name}/documents/{id}", needs::erase, "delete_vector", delete_document, "Delete a document", ""},
     {"GET", "/collections/{name}/backlog", needs::read, "get_collection_info", get_backlog, "Show what waits for the model, or wait until nothing does", ""},
     {"POST", "/collections/{name}/reembed", needs::manage, "reindex_collection", reembed_collection, "Change a collection's embedding model; repeat it until it is completed",

@@ -32,6 +32,7 @@ inline std::vector<route_schema> with_document_routes(std::span<const route_sche
        "limit?: integer, cursor?: string, source?: string, status?: string"},
       {"PUT /collections/{name}/documents/{id}", "DocumentPut", "NewDocument", ""},
       {"GET /collections/{name}/documents/{id}", "Document", "", "with_text?: boolean, wait_ms?: integer"},
+      {"PATCH /collections/{name}/documents/{id}", "Document", "only {metadata: object}", ""},
       {"DELETE /collections/{name}/documents/{id}", "{id: string, deleted: boolean}", "", ""},
       {"PUT /collections/{name}/files/{id}", "DocumentPut", "bytes", "source?: string, metadata?: string"},
       {"POST /files/upload",

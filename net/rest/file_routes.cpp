@@ -7,6 +7,7 @@
 
 #include "actors/documents/embedding_jobs.hpp"
 #include "actors/operations/text_chunks.hpp"
+#include "actors/versions/open_steps.hpp"
 #include "base/limits.hpp"
 #include "base/names.hpp"
 #include "net/http/error_body.hpp"
@@ -19,6 +20,7 @@ namespace waggle::rest {
 namespace {
 
 struct stored_file {
+  std::string id;
   documents::put_outcome outcome;
   std::vector<std::string> warnings;
 };
@@ -41,9 +43,28 @@ ops::reply<extracted_file> extract_file(file_context& c, const uploaded_file& fi
   co_return co_await std::move(decoding);
 }
 
+/// `README.md` becomes `README.1a2b3c4d.md`.
+std::string id_with_hash(std::string id, const std::string& hash) {
+  constexpr std::size_t digits = 8;
+  return id.insert(id.rfind('.'), "." + hash.substr(0, digits));
+}
+
+/// Puts the one document of `inputs` under an id of its own, because the name of its file is taken.
+ops::reply<std::vector<documents::put_outcome>> put_beside(file_context& c, const std::string& collection,
+                                                           uploaded_file file, const std::string& title,
+                                                           std::vector<documents::document_input>& inputs) {
+  auto& input = inputs.front();
+  input.id = file.id = id_with_hash(file.id, input.info.hash);
+  if (auto valid = check_document_id(input.id, "filename"); !valid) co_return valid.error();
+  auto metadata = file_metadata(file, title, c.config.limits.payload_bytes_max);
+  if (!metadata) co_return metadata.error();
+  input.info.metadata = std::move(*metadata);
+  co_return co_await documents::put_documents(c, collection, inputs);
+}
+
 /// The caller has opened the collection, so a request that may not write to it costs the extractor nothing.
 ops::reply<stored_file> store_file(file_context& c, const std::string& collection, const uploaded_file& file,
-                                   file_format format) {
+                                   file_format format, bool replaces) {
   const std::size_t payload_bytes_max = c.config.limits.payload_bytes_max;
   auto reading = c.db.take_in(c.scope, [&]() -> result<extracted_file> {
     if (const auto valid = file_metadata(file, "", payload_bytes_max); !valid) return valid.error();
@@ -57,12 +78,15 @@ ops::reply<stored_file> store_file(file_context& c, const std::string& collectio
   auto input = co_await std::move(converting);
   if (!input) co_return input.error();
   std::vector<documents::document_input> inputs;
+  input->replaces = replaces;
   inputs.push_back(std::move(*input));
-  const auto done = co_await documents::put_documents(c, collection, inputs);
+  auto done = co_await documents::put_documents(c, collection, inputs);
+  if (done && done->front().error && done->front().error->code == ec::conflict)
+    done = co_await put_beside(c, collection, file, content->title, inputs);
   if (!done) co_return done.error();
   if (done->front().error) co_return *done->front().error;
   if (done->front().chunks_to_embed > 0) c.embedding.wake(c.scope.who().tenant());
-  stored_file stored{done->front(), std::move(content->warnings)};
+  stored_file stored{inputs.front().id, done->front(), std::move(content->warnings)};
   co_return stored;
 }
 
@@ -77,7 +101,7 @@ answer put_file(file_context& c) {
   if (const auto reader = co_await c.db.open(c.scope, collection, false); !reader) co_return reader.error();
   const auto format = format_of_file(file.id, false);
   if (!format) co_return format.error();
-  const auto stored = co_await store_file(c, collection, file, *format);
+  const auto stored = co_await store_file(c, collection, file, *format, true);
   if (!stored) co_return stored.error();
   std::string out;
   json_writer w(out);
@@ -158,12 +182,11 @@ result<http_response> upload_refusal(const failure& why, const http_request& htt
 }
 
 /// Vectorizer answers when the file can be searched. False if it is still pending near the deadline.
-ops::reply<bool> await_upload(file_context& c, const upload_form& form) {
-  const auto found = co_await documents::get_document(c, form.collection, form.file.id, limits::ask_deadline_ms_max);
+ops::reply<bool> await_upload(file_context& c, const std::string& collection, const std::string& id) {
+  const auto found = co_await documents::get_document(c, collection, id, limits::ask_deadline_ms_max);
   if (!found) co_return found.error();
-  if (found->status == documents::document_status::failed)
-    co_return file_refusal(form.file.id, "not_embedded", found->error);
-  co_await c.embedding.await_searchable(c.scope.who().tenant());
+  if (found->status == documents::document_status::failed) co_return file_refusal(id, "not_embedded", found->error);
+  co_await documents::await_searchable(c.scope.who().tenant());
   co_return found->status == documents::document_status::ready;
 }
 
@@ -175,16 +198,16 @@ answer upload_file(file_context& c) {
   if (const auto fits = co_await check_upload_target(c, *form); !fits) co_return fits.error();
   const auto format = format_of_file(form->file.id, true);
   if (!format) co_return upload_refusal(format.error(), c.http());
-  auto stored = co_await store_file(c, form->collection, form->file, *format);
+  auto stored = co_await store_file(c, form->collection, form->file, *format, false);
   if (!stored) co_return upload_refusal(stored.error(), c.http());
   result<bool> ready = true;
-  if (stored->outcome.chunks_to_embed > 0) ready = co_await await_upload(c, *form);
+  if (stored->outcome.chunks_to_embed > 0) ready = co_await await_upload(c, form->collection, stored->id);
   if (!ready) co_return ready.error();
   if (!*ready) stored->warnings.emplace_back("The file is stored, and can be searched once the model has embedded it");
   const auto chunks = stored->outcome.chunks;
   std::string out;
   json_writer w(out);
-  w.begin_object().member("success", true).member("filename", form->file.id);
+  w.begin_object().member("success", true).member("filename", stored->id);
   w.member("collection_name", form->collection).member("chunks_created", chunks);
   w.member("vectors_created", *ready ? chunks : std::size_t{0}).member("file_size", form->file.bytes.size());
   w.member("language", format->language).member("processing_time_ms", watch.ms());

@@ -1,4 +1,5 @@
 // The native routes that get, upsert, update and delete points.
+#include "actors/documents/documents.hpp"
 #include "actors/operations/point_reads.hpp"
 #include "actors/operations/write.hpp"
 #include "net/rest/data_request.hpp"
@@ -64,12 +65,28 @@ answer show_point(handler_context& c, const std::string& name, const std::string
   co_return json_response(std::move(out));
 }
 
+/// A document that no search sees yet is shown without a vector.
+answer show_updated(handler_context& c, const std::string& name, const std::string& id) {
+  auto shown = co_await show_point(c, name, id);
+  if (shown || shown.error().code != ec::vector_not_found) co_return shown;
+  const auto document = co_await documents::get_document(c, name, id, 0);
+  const auto reader = co_await c.db.open(c.scope, name, false);
+  if (!document || !reader) co_return shown;
+  point_record pending;
+  pending.data.id = point_id::trusted(id, false);
+  pending.data.payload = document->info.metadata;
+  std::string out;
+  json_writer w(out);
+  write_vector(w, pending, (*reader)->record().config);
+  co_return json_response(std::move(out));
+}
+
 answer write_route(handler_context& c, write_form form, const std::string* collection = nullptr) {
   const stopwatch watch;
   const auto finished = co_await write_body(c, form, collection);
   if (!finished) co_return finished.error();
   if (form == write_form::update)
-    co_return co_await show_point(c, finished->collection, finished->done.items.front().id);
+    co_return co_await show_updated(c, finished->collection, finished->done.items.front().id);
   co_return json_response(write_finished(c.scope, form, *finished, watch));
 }
 
@@ -150,7 +167,7 @@ answer update_vector(handler_context& c) {
   if (!id) co_return id.error();
   auto request = update_of(id->str(), body->root(), c.config.limits.payload_bytes_max);
   if (const auto done = co_await ops::run_write(c, c.scope.path_value(0), request); !done) co_return done.error();
-  co_return co_await show_point(c, c.scope.path_value(0), id->str());
+  co_return co_await show_updated(c, c.scope.path_value(0), id->str());
 }
 
 answer delete_vector(handler_context& c) {

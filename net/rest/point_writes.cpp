@@ -48,7 +48,7 @@ bool has_texts_or_fresh_ids(const ops::write_request& request) {
     const auto* p = std::get_if<point>(&item);
     return p != nullptr && !p->id.str().empty();
   };
-  return change != nullptr && (!change->replaced_texts.empty() || !std::ranges::all_of(change->items, is_plain));
+  return change != nullptr && (change->has_contents || !std::ranges::all_of(change->items, is_plain));
 }
 
 }  // namespace

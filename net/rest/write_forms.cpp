@@ -91,7 +91,7 @@ result<void> add_point(const json_value& json, const write_settings& settings, o
   if (!p) return p.error();
   if (has_text(json)) {
     if (auto added = add_content(json, settings, *p); !added) return added;
-    if (!p->id.str().empty()) change.replaced_texts.push_back(p->id.str());
+    if (!p->id.str().empty()) change.has_contents = true;
   }
   change.items.emplace_back(std::move(*p));
   return {};
@@ -133,8 +133,7 @@ ops::point_update read_update(std::string id, const json_members& json, std::siz
     fields.refuse(named.error());
   update.text = fields.optional_text({"text"});
   update.sparse = fields.sparse({"sparse"});
-  // A payload is all of it; metadata is what is kept beside the text, which stays.
-  update.keep_content = json["payload"].missing() && json["metadata"]["content"].missing();
+  update.keep_content = !json["payload"]["content"].present() && json["metadata"]["content"].missing();
   if (fields.failed()) update.invalid = fields.fault();
   return update;
 }

@@ -88,11 +88,23 @@ def test_points_that_only_resemble_chunks_are_left_alone(deployment):
     assert len(deployment.points(name)) == 2
 
 
-def test_deleting_a_point_keeps_its_children(deployment, name):
-    before = deployment.points(name)
-    deployment.client.ok("PUT", f"/collections/{name}/points", {"points": [{"id": "doc", "vector": [1] * 16}]})
+@pytest.mark.parametrize("prefix", ["", "/qdrant"])
+def test_a_vector_under_its_id_replaces_all_chunks(deployment, prefix):
+    name = deployment.create(dimension=16)
+    insert(deployment, name, prose("heron"), id="7")
+    deployment.client.ok("PUT", f"{prefix}/collections/{name}/points", {"points": [{"id": 7, "vector": [1] * 16}]})
+    assert len(deployment.points(name)) == 1
+    deployment.client.ok("DELETE", f"/collections/{name}/vectors/7")
+    assert deployment.client.get(f"/collections/{name}/vectors/7").status == 404
+
+
+def test_a_clients_own_children_outlive_their_parent(deployment):
+    name = deployment.create()
+    child = {"id": "doc#0", "vector": [1, 0], "payload": {"parent_id": "doc", "chunk_index": 0, "content": "a"}}
+    for point in (child, {"id": "doc", "vector": [1, 0]}):
+        deployment.client.ok("PUT", f"/collections/{name}/points", {"points": [point]})
     deployment.client.ok("DELETE", f"/collections/{name}/vectors/doc")
-    assert deployment.points(name) == before
+    assert list(deployment.points(name)) == ["doc#0"]
 
 
 @pytest.mark.parametrize("member", ["metadata", "payload"])

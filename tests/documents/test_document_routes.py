@@ -122,7 +122,8 @@ def test_another_document_lends_its_vectors_but_no_other_collection(docs, model)
 def test_the_vector_of_an_edited_point_is_not_reused(docs):
     docs.put("a", "Bees dance.")
     docs.wait()
-    docs.client.ok("PUT", "/collections/docs/vectors/a", {"text": "Ants march."})
+    edited = docs.points()[0]["payload"] | {"content": "Ants march."}
+    docs.client.ok("POST", f"{docs.path}/points", {"points": [{"id": "a", "vector": [1] * 64, "payload": edited}]})
     docs.put("a", "Bees dance.")
     docs.wait()
     assert [hit["vector"] for hit in docs.points()] == [embedding("Bees dance.")]
@@ -250,8 +251,6 @@ def test_an_invalid_document_fails_alone(docs):
     assert docs.texts() == {"x" * 247: prose(9)}
     for wrong in ([{"id": "a", "text": "x"}] * 2, [{"id": "a", "text": "x", "user_id": "ann"}]):
         assert docs.client.post("/collections/docs/documents", {"documents": wrong}).code == "VALIDATION_ERROR"
-    update = docs.client.put("/collections/docs/vectors/" + "x" * 247, {"metadata": {"kind": "a"}})
-    assert update.status == 400 and "is a document" in update.text
 
 
 def test_a_late_retry_does_not_undo_a_later_put(docs):
@@ -287,7 +286,7 @@ def test_a_pending_version_does_not_replace_a_later_point(docs, model, earlier):
     write_point("later")
     model.resume()
     docs.wait()
-    assert "was written while it waited" in docs.get("a")["error"]
+    assert docs.client.get(docs.url("a")).status == 404
     assert docs.client.ok("POST", "/vector", {"collection": "docs", "id": "a"})["vector"] == embedding("later")
     docs.put("a", prose(9))
     docs.wait()

@@ -68,6 +68,14 @@ def test_a_pdf_becomes_a_document_with_pages(docs, model):
     assert (again["status"], again["changed"], model.take()) == ("ready", False, [])
 
 
+def test_a_second_upload_with_other_content_keeps_the_first(docs):
+    second = f"README.{hashlib.sha256(b'Ants.').hexdigest()[:8]}.md"
+    names = [upload(docs, "README.md", content).json()["filename"] for content in (b"Bees.", b"Ants.") * 2]
+    assert names == ["README.md", second] * 2
+    assert docs.texts() == {"README.md": "Bees.", second: "Ants."}
+    assert docs.get(second)["metadata"] == {"file_path": second}
+
+
 def test_office_and_html_files(docs, tmp_path):
     subprocess.run([extractor_python(), "-c", WRITE_OFFICE_FILES], cwd=tmp_path, check=True)
     (tmp_path / "a.html").write_bytes(b"Drones in a caf&eacute;<script>hidden()</script>")

@@ -1,9 +1,10 @@
-#include "actors/documents/version_plans.hpp"
+#include "actors/versions/version_plans.hpp"
 
 #include <algorithm>
 #include <unordered_map>
 #include <unordered_set>
 
+#include "actors/versions/chunk_metadata.hpp"
 #include "base/crypto.hpp"
 #include "storage/chunk_stage.hpp"
 
@@ -13,33 +14,9 @@ namespace {
 /// By how much publishing may enlarge a payload. That growth passes no quota check.
 constexpr std::size_t payload_growth_max = 64;
 
-point point_of(std::string id, std::string payload, const std::vector<float>* vector, std::int64_t stage) {
-  point made;
-  made.id = point_id::trusted(std::move(id), false);
-  made.payload = std::move(payload);
-  if (vector != nullptr) made.vector = *vector;
-  made.expires_ms = stage;
-  return made;
-}
-
 std::string digest_of_text(std::span<const chunk_draft> chunks) {
   sha256_stream digest;
   for (const auto& chunk : chunks) digest.add(chunk.content);
-  return digest.take_hex();
-}
-
-/// Of what the routes for points and texts have stored under its id; "" if there is nothing.
-std::string digest_of_other_points(const stored_document& stored) {
-  const auto is_other = [](const stored_chunk& one) { return one.hash.empty(); };
-  if (std::ranges::none_of(stored.current, is_other)) return {};
-  sha256_stream digest;
-  for (const auto& one : stored.current) {
-    if (!is_other(one)) continue;
-    const auto& vector = one.data.vector;
-    digest.add(one.data.id.str());
-    digest.add(one.data.payload);
-    digest.add(std::string_view(reinterpret_cast<const char*>(vector.data()), vector.size() * sizeof(float)));
-  }
   return digest.take_hex();
 }
 
@@ -77,9 +54,9 @@ document_op publish(const stored_document& stored, std::span<const chunk_draft> 
 /// Hands out each chunk of the current version once, to a pending chunk that need not be staged beside it.
 class current_chunks {
  public:
-  explicit current_chunks(const stored_document& stored) {
+  explicit current_chunks(std::span<const stored_chunk> current) {
     // One that expires could take the only copy of the new version's text with it.
-    for (const auto& chunk : stored.current)
+    for (const auto& chunk : current)
       if (chunk.data.expires_ms == 0 && !chunk.data.vector.empty()) by_hash_.emplace(chunk.hash, &chunk);
   }
 
@@ -106,13 +83,29 @@ void add_kept(std::vector<kept_run>& runs, std::uint64_t index, std::uint64_t cu
     runs.push_back({index, current_index, 1});
 }
 
+/// The published chunks that lose values of their lists, such as readers, which `metadata` no longer has. None if the
+/// published version cannot stay until the new one replaces it.
+std::optional<std::vector<point>> narrowed_chunks(const stored_document& stored, const std::string& metadata) {
+  std::vector<point> narrowed;
+  if (!stored.published()) return narrowed;
+  for (const auto& chunk : stored.current) {
+    auto payload = with_narrowed_lists(chunk.data.payload, metadata);
+    if (payload == chunk.data.payload) continue;
+    if (!payload || chunk.data.vector.empty()) return std::nullopt;
+    narrowed.push_back(point_of(chunk.data.id.str(), std::move(*payload), &chunk.data.vector, 0));
+  }
+  return narrowed;
+}
+
 document_op stage(const stored_document& stored, const new_version& version, std::span<const std::string> payloads) {
   const auto& chunks = version.chunks;
   const auto head = static_cast<std::size_t>(std::ranges::find(chunks, nullptr, &chunk_draft::vector) - chunks.begin());
   pending_manifest manifest{version.info, chunks.size(), digest_of_text(chunks), has_pages(chunks), {}, {}};
-  manifest.replaces = digest_of_other_points(stored);
-  current_chunks keepable(stored);
-  std::vector<point> points;
+  auto narrowed = narrowed_chunks(stored, version.info.metadata);
+  const auto spared = std::span(stored.current).first(narrowed ? stored.current.size() : 0);
+  auto points = std::move(narrowed).value_or(std::vector<point>());
+  manifest.replaces = digest_of_other_points(spared);
+  current_chunks keepable(spared.first(points.empty() ? spared.size() : 0));
   for (std::size_t i = 0; i < chunks.size(); ++i) {
     const auto& chunk = chunks[i];
     if (const auto* kept = keepable.take(chunk, payloads[i].size())) {
@@ -125,7 +118,7 @@ document_op stage(const stored_document& stored, const new_version& version, std
   }
   auto payload = staged_payload(payloads[head], chunks[head].body, &manifest);
   points.push_back(point_of(head_id(stored.id), std::move(payload), nullptr, chunk_stage::waiting));
-  return change_to(stored, std::move(points), false, stored.current);
+  return change_to(stored, std::move(points), false, spared);
 }
 
 bool needs_model(const stored_chunk& chunk) {
@@ -193,6 +186,29 @@ std::string refusal_of_chunk(const stored_chunk& chunk) {
 
 }  // namespace
 
+point point_of(std::string id, std::string payload, const std::vector<float>* vector, std::int64_t stage) {
+  point made;
+  made.id = point_id::trusted(std::move(id), false);
+  made.payload = std::move(payload);
+  if (vector != nullptr) made.vector = *vector;
+  made.expires_ms = stage;
+  return made;
+}
+
+std::string digest_of_other_points(std::span<const stored_chunk> current) {
+  const auto is_other = [](const stored_chunk& one) { return one.hash.empty(); };
+  if (std::ranges::none_of(current, is_other)) return {};
+  sha256_stream digest;
+  for (const auto& one : current) {
+    if (!is_other(one)) continue;
+    const auto& vector = one.data.vector;
+    digest.add(one.data.id.str());
+    digest.add(one.data.payload);
+    digest.add(std::string_view(reinterpret_cast<const char*>(vector.data()), vector.size() * sizeof(float)));
+  }
+  return digest.take_hex();
+}
+
 void reuse_vectors(std::span<chunk_draft> chunks, std::span<const stored_chunk> stored) {
   std::unordered_map<std::string_view, const stored_chunk*> by_hash;
   for (const auto& one : stored)
@@ -233,7 +249,7 @@ std::vector<const stored_chunk*> waiting_chunks(const stored_document& stored) {
 }
 
 bool is_overtaken(const stored_document& stored) {
-  const auto others = digest_of_other_points(stored);
+  const auto others = digest_of_other_points(stored.current);
   return stored.pending && !others.empty() && others != stored.pending->replaces;
 }
 

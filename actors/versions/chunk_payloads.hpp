@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/ids.hpp"
 #include "base/json.hpp"
 #include "storage/text/document_chunks.hpp"
 #include "storage/types.hpp"
@@ -45,8 +46,9 @@ struct stored_chunk {
   point data;
   std::string content, heading, hash;
   std::uint64_t index = 0, body = 0;
+  seq_no version;
 
-  explicit stored_chunk(point stored);
+  explicit stored_chunk(point stored, seq_no seq = {});
   /// It refers to this chunk.
   chunk_draft draft() const;
 };

@@ -1,4 +1,4 @@
-#include "actors/documents/stored_document.hpp"
+#include "actors/versions/stored_document.hpp"
 
 #include <algorithm>
 #include <set>
@@ -26,9 +26,9 @@ result<void> add_point(stored_document& document, std::string_view id, std::stri
   document.point_ids.emplace_back(id);
   if (is_staged(record->data.expires_ms)) {
     if (id == head_id(document.id)) document.pending = manifest_in(record->data.payload);
-    document.staged.emplace_back(std::move(record->data));
+    document.staged.emplace_back(std::move(record->data), record->seq);
   } else if (!record->data.expired(system_clock().unix_ms())) {
-    document.current.emplace_back(std::move(record->data));
+    document.current.emplace_back(std::move(record->data), record->seq);
   }
   return {};
 }

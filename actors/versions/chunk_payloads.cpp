@@ -1,4 +1,4 @@
-#include "actors/documents/chunk_payloads.hpp"
+#include "actors/versions/chunk_payloads.hpp"
 
 #include <algorithm>
 #include <array>
@@ -67,7 +67,7 @@ std::vector<kept_run> runs_in(json_value list) {
 
 }  // namespace
 
-stored_chunk::stored_chunk(point stored) : data(std::move(stored)) {
+stored_chunk::stored_chunk(point stored, seq_no seq) : data(std::move(stored)), version(seq) {
   thread_local json_parser parser;
   const auto payload = parse_payload(parser, data.payload);
   content = text_in(payload["content"]);

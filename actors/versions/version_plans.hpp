@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/documents/stored_document.hpp"
+#include "actors/versions/stored_document.hpp"
 #include "storage/log/document_operation.hpp"
 #include "storage/model_usage.hpp"
 
@@ -21,6 +21,11 @@ struct new_version {
   version_info info;
   std::vector<chunk_draft> chunks;
 };
+
+/// `stage`: 0 or a `chunk_stage`.
+point point_of(std::string id, std::string payload, const std::vector<float>* vector, std::int64_t stage);
+/// Of what the routes for points and texts have stored under a document's id; "" if there is nothing.
+std::string digest_of_other_points(std::span<const stored_chunk> current);
 
 /// Gives the chunks without a vector that of a stored chunk with the same text for the model. They refer to it.
 void reuse_vectors(std::span<chunk_draft> chunks, std::span<const stored_chunk> stored);

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/documents/chunk_payloads.hpp"
+#include "actors/versions/chunk_payloads.hpp"
 
 namespace waggle {
 class collection_reader;

@@ -257,6 +257,39 @@ reply<std::vector<operation>> plan_update(write_run& run, point_update& update, 
   co_return ops;
 }
 
+/// Updates that are bound to a version only because they carry the stored content along, by their rows in the entry.
+using content_keepers = std::map<std::size_t, update_point_op>;
+
+void note_keeper(content_keepers& keepers, std::size_t row, const point_update& update, const operation& planned) {
+  const auto* op = std::get_if<update_point_op>(&planned);
+  if (op != nullptr && op->id == update.id && op->if_version && !update.if_version && update.keep_content &&
+      !update.text)
+    keepers.emplace(row, *op);
+}
+
+/// The client has set no condition, so one that has lost a race is repeated with the content that is stored by now.
+reply<void> repeat_keepers(write_run& run, const content_keepers& keepers, write_outcome& done) {
+  std::vector<std::string> ids;
+  std::vector<const update_point_op*> lost;
+  for (const auto& entry : keepers) {
+    if (entry.first >= done.items.size() || done.items[entry.first].code != ec::precondition_failed) continue;
+    done.items[entry.first].code = ec::ok;
+    ids.push_back(entry.second.id);
+    lost.push_back(&entry.second);
+  }
+  point_rewrite rewrite;
+  rewrite.plan = [&](std::size_t place, const std::string& /*id*/, const point* stored) -> point_rewrite::planned {
+    if (stored == nullptr) return std::optional<update_point_op>();
+    auto op = *lost[place];
+    auto payload =
+        with_content(op.payload.value_or(""), content_in(stored->payload), run.c.config.limits.payload_bytes_max);
+    if (!payload) return payload.error();
+    op.payload = std::move(*payload);
+    return std::optional(std::move(op));
+  };
+  co_return co_await rewrite_points(run, std::move(ids), rewrite);
+}
+
 result<void> settle_updates(write_run& run, write_outcome& done, const std::vector<std::string>& item_ids) {
   const bool differs = !run.fails_whole() && done.repeated && done.items.size() != item_ids.size();
   if (differs) align_replayed_items(done, item_ids);
@@ -290,6 +323,7 @@ reply<void> update_by_exact_ids(write_run& run, point_updates& change) {
   if (!embedded) co_return embedded.error();
   std::vector<operation> ops;
   std::vector<std::string> item_ids;
+  content_keepers keepers;
   std::size_t bytes = 0;  // an update by text has all of the point's payload
   for (auto& update : change.items) {
     const auto place = run.out.items.size();
@@ -299,12 +333,14 @@ reply<void> update_by_exact_ids(write_run& run, point_updates& change) {
       continue;
     }
     const bool is_embedded = embeds[place];
+    const bool has_payload = update.payload.has_value();
     auto planned = co_await plan_update(run, update, texts->contains(update.id), is_embedded, (*embedded)[place]);
     if (!planned && (run.fails_whole() || planned.error().code == ec::deadline_exceeded)) co_return planned.error();
     if (!planned) {
       run.reject(planned.error(), update.id);
       continue;
     }
+    if (has_payload) note_keeper(keepers, item_ids.size(), update, planned->front());
     bytes += measure_update(*planned, item_ids);
     if (bytes > limits::log_entry_bytes_max)
       co_return failure(ec::payload_too_large, "The write exceeds 256 MiB; send smaller batches");
@@ -316,6 +352,8 @@ reply<void> update_by_exact_ids(write_run& run, point_updates& change) {
   if (ops.empty()) co_return result<void>();
   auto done = co_await run.commit(std::move(ops));
   if (!done) co_return done.error();
+  if (done->items.size() == item_ids.size())
+    if (const auto repeated = co_await repeat_keepers(run, keepers, *done); !repeated) co_return repeated;
   co_return settle_updates(run, *done, item_ids);
 }
 

@@ -44,6 +44,15 @@ def test_an_update_of_the_payload_keeps_the_text(docs):
     assert not docs.client.ok("PUT", f"{docs.path}/vectors/a", {"payload": {"content": None}})["payload"].get("content")
 
 
+def test_updates_that_keep_the_text_do_not_fail_each_other(docs):
+    docs.client.ok("POST", f"{docs.path}/points", {"points": [{"id": "a", "text": "Bees."}]})
+    updates = [{"id": "a", "text": "Ants."}, {"id": "a", "payload": {"n": 1}}, {"id": "a", "metadata": {"n": 2}}]
+    done = docs.client.ok("POST", "/batch_update", {"collection": "docs", "updates": updates})
+    assert [item["status"] for item in done["results"]] == ["ok"] * 3
+    point = docs.client.ok("GET", f"{docs.path}/vectors/a")
+    assert (point["payload"], point["vector"]) == ({"n": 2, "content": "Ants."}, embedding("Ants."))
+
+
 def test_a_payload_route_does_not_part_a_text_from_its_vector(docs):
     docs.client.ok("POST", f"{docs.path}/points", {"points": [{"id": 1, "text": "Bees."}]})
     for method in ("POST", "PUT"):

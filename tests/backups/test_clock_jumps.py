@@ -40,7 +40,7 @@ class Jumper:
         answer = self.client.post("/hub/backups/restore", {"at": at, "target_suffix": "_then"})
         assert answer.code == "VALIDATION_ERROR", answer
         assert "clock jumped; restore by lsn" in answer.text
-        span = answer.json()["error"]["details"]
+        span = answer.json()["details"]
         return [set(restored(self.client, lsn=span[end]["lsn"])) for end in ("earliest", "latest")]
 
 

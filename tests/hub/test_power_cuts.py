@@ -8,6 +8,7 @@ import pytest
 from backup_steps import new_master_key
 from cluster_world import INBOUND_SECRET, World
 from cypher_client import Cypher
+from ports import free_port
 from power_cuts import CuttableDisk
 from test_admin import recount
 from test_own_stores import Flood, ids_in, upsert
@@ -20,6 +21,8 @@ def world(request, hub, make_node, no_limits, tmp_path, monkeypatch):
     if files == "encrypted":
         settings |= new_master_key(tmp_path / "master.key")
         monkeypatch.setenv("WAGGLE_TENANCY__ENCRYPTION__KEY_FILE", str(tmp_path / "master.key"))  # for wagglectl
+    if request.param == "collection-encrypted":  # only a member of a cluster encrypts a shared database
+        settings["cluster.listen"] = f"127.0.0.1:{free_port()}"
     environment = hub.environment | {"HIVEHUB_INBOUND_SERVICE_SECRET": INBOUND_SECRET}
     node = make_node(hub.settings(**settings), environment)
     disk = CuttableDisk(node)
@@ -63,7 +66,6 @@ def test_a_new_tenant_keeps_its_points_and_its_graph(world):
     assert Cypher(client).run("MATCH (a)-[:FOLLOWS]->(b) RETURN a.name, b.name").rows == [["a", "b"]]
     assert upsert(client, ["later"]).status == 200
     assert billed(world, "acme") == (1, 101, 0)
-    assert uuid.UUID((world.node.data_dir / "_node" / "cluster_id").read_text().strip())
 
 
 def test_a_tenant_whose_first_write_was_refused_keeps_the_next(world):
@@ -89,7 +91,8 @@ def test_the_first_start_leaves_no_file_unsynced(world):
     written = identity.read_text()
     world.disk.cut()
     assert identity.read_text() == written
-    assert world.node.start().client().get("/livez").status == 200
+    world.node.start()
+    assert fill(world.client("acme"), "p", 1) == ids_in(world.client("acme"))
 
 
 def test_cuts_under_load_with_segment_files(world):

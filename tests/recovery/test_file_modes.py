@@ -43,6 +43,7 @@ def test_other_files_in_the_data_directory_keep_their_modes(node, tmp_path):
 
 
 def test_rejected_records_are_private(node, tmp_path):
+    node.client().ok("POST", "/collections", {"name": "docs", "dimension": 2})
     source, rejects = tmp_path / "points.jsonl", tmp_path / "rejects.jsonl"
     source.write_text('{"id": "a", "vector": [1, 2]}\n{"id": "b", "vector": [1], "secret": "honey"}\n')
     command = [built("tools/wagglectl/wagglectl"), "--endpoint", f"http://127.0.0.1:{node.port}", "import", source]

@@ -6,7 +6,7 @@ query_lib = static_library('waggle_query',
     'payload_parts.cpp', 'query_run.cpp', 'shard_questions.cpp', 'text_chunks.cpp', 'write_request.cpp']),
   custom_target(kwargs: core_unit, output: 'query_plans.unity.cpp', input: [
     'diversity.cpp', 'example_search.cpp', 'fusion.cpp', 'fusion_step.cpp', 'group_search.cpp', 'query_stages.cpp',
-    'retriever.cpp']),
+    'hashed_texts.cpp', 'retriever.cpp']),
   include_directories: root_inc, dependencies: query_deps)
 query_dep = declare_dependency(link_with: query_lib, dependencies: query_deps)
 operations_deps = [query_dep, bm25_vectors_dep, client_dep, metering_dep, tenancy_dep, versions_dep]
@@ -17,7 +17,7 @@ operations_lib = static_library('waggle_operations',
   custom_target(kwargs: async_unit, output: 'searches.unity.cpp', input: [
     'execution.cpp', 'multi_search.cpp', 'search_planner.cpp', 'searches.cpp']),
   custom_target(kwargs: async_unit, output: 'writes.unity.cpp', input: [
-    'chunked_texts.cpp', 'growth.cpp', 'match_queue.cpp', 'point_reads.cpp', 'text_write.cpp', 'transfer.cpp',
+    'chunked_texts.cpp', 'default_provider.cpp', 'growth.cpp', 'match_queue.cpp', 'point_reads.cpp', 'text_write.cpp', 'transfer.cpp',
     'uuid_ids.cpp', 'vector_declarations.cpp', 'vector_source.cpp', 'write_support.cpp']),
   custom_target(kwargs: async_unit, output: 'write_run.unity.cpp', input: [
     'listed_writes.cpp', 'match_writes.cpp', 'payload_edits.cpp', 'point_rewrites.cpp', 'point_updates.cpp', 'rewrite_steps.cpp',

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <limits>
 
+#include "actors/operations/hashed_texts.hpp"
 #include "storage/index/vector_scorer.hpp"
 #include "storage/shard/ranking.hpp"
 #include "storage/shard/stored_vectors.hpp"
@@ -76,6 +77,17 @@ named_vector centroid_of(const std::vector<found_row>& rows, const vector_layout
   return {{}, layout, std::move(sum), {}};
 }
 
+/// Without values if no row has a text.
+named_vector centroid_of_texts(const std::vector<found_row>& rows, const vector_layout& layout) {
+  named_vector sum{{}, layout, {}, {}};
+  for (const auto& found : rows) {
+    const auto hashes = content_hashes(found.row.payload, layout.dimension);
+    if (sum.values.empty()) sum.values.resize(hashes.size());
+    for (std::size_t i = 0; i < hashes.size(); ++i) sum.values[i] += hashes[i] / static_cast<float>(rows.size());
+  }
+  return sum;
+}
+
 }  // namespace
 
 bool passes_threshold(const query_step& step, query_dialect dialect, float score) {
@@ -105,7 +117,13 @@ result<scored_points> retriever::nearest(const query_step& step, const named_vec
 result<scored_points> retriever::near_centroid(const query_step& step, std::size_t offset) {
   constexpr std::size_t averaged_max = 10'000;
   auto rows = shard_view::matching(shards_, &step.averaged, averaged_max);
-  std::erase_if(rows, [](const found_row& found) { return found.row.vector.empty(); });
+  const auto lacks_vector = [](const found_row& found) { return found.row.vector.empty(); };
+  if (std::ranges::all_of(rows, lacks_vector)) {
+    const auto words = centroid_of_texts(rows, step.target.space.layout);
+    if (std::ranges::any_of(words.values, [](float value) { return value != 0; }))
+      return nearest_by_content_hashes(shards_, step, words, offset);
+  }
+  std::erase_if(rows, lacks_vector);
   if (rows.empty()) return failure(ec::vector_not_found, "No vector has the file_path '" + step.text + "'");
   read_vectors(rows);
   return nearest(step, centroid_of(rows, step.target.space.layout), offset);

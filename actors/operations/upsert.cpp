@@ -116,11 +116,11 @@ text_rows text_rows_of(point_upsert& change) {
   return found;
 }
 
-/// Of the first vector that is given, or 0.
-std::size_t given_dimension(const point_upsert& change) {
+/// Of the first vector that is given.
+std::optional<std::size_t> given_dimension(const point_upsert& change) {
   for (const auto& item : change.items)
     if (const auto* p = std::get_if<point>(&item)) return p->vector.size();
-  return 0;
+  return std::nullopt;
 }
 
 bool has_client_vector(const upsert_item& item) {
@@ -139,8 +139,9 @@ failure text_needs_vector(const point_upsert& change) {
 
 /// Whether the texts get vectors. Among a client's own, the route that takes vectors too asks for them.
 reply<bool> decide_embedding(write_run& run, point_upsert& change, const collection_config& config) {
-  auto source = config.embedding_provider == "bm25" ? vector_origin::automatic : vector_origin::model;
-  if (run.reader) source = known_vector_source(run.reader->record());
+  if (!run.reader && config.embedding_provider != "bm25")
+    co_return run.c.db.providers().is_remote(config.embedding_provider);
+  auto source = run.reader ? known_vector_source(run.reader->record()) : vector_origin::automatic;
   const bool is_open = source == vector_origin::automatic;
   if (is_open && std::ranges::any_of(change.items, has_client_vector)) co_return text_needs_vector(change);
   if (is_open && run.reader) {
@@ -159,8 +160,6 @@ reply<bool> decide_embedding(write_run& run, point_upsert& change, const collect
       if (auto marked = set_mark(p->payload, true); !marked) co_return marked.error();
     co_return true;
   }
-  if (config.may_lack_default_vector()) co_return false;
-  if (const auto allowed = co_await run.make_default_optional(); !allowed) co_return allowed.error();
   co_return false;
 }
 
@@ -171,11 +170,8 @@ reply<void> embed_texts(write_run& run, point_upsert& change) {
     if (!found && (!change.creates_collection || found.error().code != ec::collection_not_found)) co_return found;
   }
   auto config = co_await embedding_config(run.c, run.name);
+  if (!run.reader) config = default_config(run.c, run.name, given_dimension(change));
   if (!config) co_return config.error();
-  // A new collection takes the dimension of the first vector, if its provider can embed the texts in that one.
-  if (const auto given = given_dimension(change); !run.reader && given != 0 && given <= limits::dimension_max &&
-                                                  run.c.db.providers().check(config->embedding_provider, given))
-    config->dimension = static_cast<std::uint32_t>(given);
   if (auto fits = fit_items(run.request.on_failure, change, &*config); !fits) co_return fits;
   const auto embeds = co_await decide_embedding(run, change, *config);
   if (!embeds) co_return embeds.error();
@@ -219,13 +215,19 @@ reply<void> admit_native_items(write_run& run, point_upsert& change) {
     if (mode != failure_mode::per_item)
       check = [mode, &change](const collection_config& config) { return fit_items(mode, change, &config); };
     std::vector<const point*> coming(points.begin(), points.end());
-    auto opened = co_await open_or_create(run.c, run.name, std::move(coming), std::move(check));
+    auto opened =
+        co_await open_or_create(run.c, run.name, std::move(coming), given_dimension(change), std::move(check));
     if (!opened) co_return opened.error();
-    run.reader = std::move(*opened);
+    run.reader = std::move(opened->reader);
+    if (const auto& made = run.config(); opened->created)
+      run.out.created = created_collection{made.name, made.dimension, made.measure, made.embedding_provider};
   }
   if (!run.reader)
     if (const auto found = co_await run.reopen(); !found) co_return found;
-  if (auto fits = fit_items(mode, change, &run.config()); !fits || of_texts) co_return fits;
+  if (auto fits = fit_items(mode, change, &run.config()); !fits) co_return fits;
+  if (run.request.has_texts() && embeds_nothing(run.reader->record()))
+    if (const auto allowed = co_await run.make_default_optional(); !allowed) co_return allowed;
+  if (of_texts) co_return result<void>();
   co_return co_await run.check_atomic();
 }
 

@@ -143,6 +143,14 @@ struct batch_item {
   bool chunked = false;
 };
 
+/// What was chosen for a collection that a write has created.
+struct created_collection {
+  std::string name;
+  std::uint32_t dimension = 0;
+  metric measure = metric::cosine;
+  std::string embedding_provider;
+};
+
 struct write_result {
   /// In the native dialect, one for each item that the request lists.
   std::vector<batch_item> items;
@@ -150,6 +158,7 @@ struct write_result {
   std::uint64_t inserted = 0, updated = 0;  ///< points, of an unconditional upsert
   std::uint64_t scanned = 0, matched = 0;   ///< of a delete or patch by filter
   std::uint64_t operation_id = 0;
+  std::optional<created_collection> created = std::nullopt;
 };
 
 }  // namespace waggle::ops

@@ -5,6 +5,8 @@
 
 #include "actors/client/refusal.hpp"
 #include "actors/operations/collections.hpp"
+#include "actors/operations/default_provider.hpp"
+#include "actors/operations/vector_source.hpp"
 #include "actors/protocol/write_command.hpp"
 #include "base/checksum.hpp"
 #include "base/clock.hpp"
@@ -16,42 +18,57 @@
 namespace waggle::ops {
 
 namespace {
-result<collection_config> default_config(context& c, const std::string& name, std::size_t dimension) {
-  const auto& defaults = c.config.collections;
-  collection_config config;
-  config.name = name;
-  if (dimension < 1 || dimension > limits::dimension_max) return failure(ec::invalid_dimension);
-  config.dimension = static_cast<std::uint32_t>(dimension);
-  config.measure = rest::parse_metric(defaults.metric).value_or(metric::cosine);
-  config.embedding_provider = defaults.embedding_provider;
-  config.hnsw = {defaults.hnsw_m, defaults.hnsw_ef_construction, defaults.hnsw_ef_search};
-  config.quantization = defaults.quantization;
-  if (auto fits = c.db.providers().check(config.embedding_provider, config.dimension); !fits) return fits.error();
-  return config;
-}
+bool is_without_model(const context& c, const std::string& provider) { return provider == no_provider && !c.db.providers().is_remote(provider); }
 
 /// Whoever may not make collections doesn't make one by writing to it.
 bool may_create(context& c) { return c.checks.authorize(*c.who, 'C', "create_collection").has_value(); }
 }  // namespace
 
-reply<reader_ptr> open_or_create(context& c, std::string name, std::vector<const point*> coming, creation_check check) {
+result<collection_config> default_config(const context& c, const std::string& name, std::optional<std::size_t> own_dimension) {
+  const auto& defaults = c.config.collections;
+  collection_config config;
+  config.name = name;
+  config.embedding_provider = default_provider(c, own_dimension);
+  const auto of_provider = c.db.providers().dimension(config.embedding_provider, defaults.dimension);
+  const std::size_t dimension = own_dimension.value_or(of_provider ? *of_provider : defaults.dimension);
+  if (dimension < 1 || dimension > limits::dimension_max) return failure(ec::invalid_dimension);
+  config.dimension = static_cast<std::uint32_t>(dimension);
+  config.measure = rest::parse_metric(defaults.metric).value_or(metric::cosine);
+  config.hnsw = {defaults.hnsw_m, defaults.hnsw_ef_construction, defaults.hnsw_ef_search};
+  config.quantization = defaults.quantization;
+  return config;
+}
+
+reply<opened_collection> open_or_create(context& c, std::string name, std::vector<const point*> coming, std::optional<std::size_t> own_dimension,
+                                        creation_check check) {
+  opened_collection opened;
   auto reader = co_await c.db.open(c.scope, name, false);
-  if (reader || reader.error().code != ec::collection_not_found || !may_create(c)) co_return reader;
-  auto valid = collection_name::parse(name);
-  if (!valid || std::ranges::any_of(coming, [](const point* p) { return !p->named.empty(); })) co_return reader;  // they have to be declared
-  auto config = default_config(c, valid->str(), coming.empty() ? c.config.collections.dimension : coming.front()->vector.size());
-  if (!config) co_return config.error();
-  if (const auto accepted = check ? check(*config) : result<void>(); !accepted) co_return accepted.error();
-  std::erase_if(coming, [&config](const point* p) { return !check_vector(*config, p->vector); });
-  if (const auto room = co_await check_room_for(c, std::move(coming), nullptr); !room) co_return room.error();
-  collection_notes notes;
-  if (auto added = add_creation_notes(c, *config, notes); !added) co_return added.error();
-  auto noted = notes.text();
-  if (!noted) co_return noted.error();
-  auto made = co_await make_collection(c, std::move(*config), "create", std::move(*noted));
-  // Somebody else may have made it meanwhile: then it is there.
-  if (!made && made.error().code != ec::collection_already_exists) co_return made.error();
-  co_return co_await c.db.open(c.scope, std::move(name), false);
+  if (!reader) {
+    if (reader.error().code != ec::collection_not_found || !may_create(c)) co_return reader.error();
+    auto valid = collection_name::parse(name);
+    if (!valid || std::ranges::any_of(coming, [](const point* p) { return !p->named.empty(); })) co_return reader.error();  // they have to be declared
+    auto config = default_config(c, valid->str(), own_dimension);
+    if (!config) co_return config.error();
+    if (const auto accepted = check ? check(*config) : result<void>(); !accepted) co_return accepted.error();
+    collection_notes notes;
+    if (is_without_model(c, config->embedding_provider)) {
+      notes.vector_source = name_of(vector_origin::client);
+      config->vectors.default_optional = !own_dimension;
+    }
+    std::erase_if(coming, [&config](const point* p) { return !p->vector.empty() && !check_vector(*config, p->vector); });
+    if (const auto room = co_await check_room_for(c, std::move(coming), nullptr); !room) co_return room.error();
+    if (auto added = add_creation_notes(c, *config, notes); !added) co_return added.error();
+    auto noted = notes.text();
+    if (!noted) co_return noted.error();
+    auto made = co_await make_collection(c, std::move(*config), "create", std::move(*noted));
+    // Somebody else may have made it meanwhile: then it is there.
+    if (!made && made.error().code != ec::collection_already_exists) co_return made.error();
+    opened.created = made.has_value();
+    reader = co_await c.db.open(c.scope, std::move(name), false);
+    if (!reader) co_return reader.error();
+  }
+  opened.reader = std::move(*reader);
+  co_return opened;
 }
 
 reply<collection_config> embedding_config(context& c, std::string name) {
@@ -61,7 +78,7 @@ reply<collection_config> embedding_config(context& c, std::string name) {
     co_return (*reader)->record().config;
   }
   if (reader.error().code != ec::collection_not_found) co_return reader.error();
-  co_return default_config(c, name, c.config.collections.dimension);
+  co_return default_config(c, name, std::nullopt);
 }
 
 embedding_roles roles_of_new_collection(const context& c, const std::string& provider) {

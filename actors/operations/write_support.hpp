@@ -17,9 +17,16 @@ reply<void> check_room_for(context& c, std::vector<const point*> points, reader_
 
 /// Whether a write would be accepted by a collection that does not exist yet.
 using creation_check = std::function<result<void>(const collection_config&)>;
-/// Opens the collection. If it is missing, and the tenant has room for the points that are `coming`, it is made with the configured defaults and
-/// the dimension of the first of them, unless `check` fails.
-reply<reader_ptr> open_or_create(context& c, std::string name, std::vector<const point*> coming, creation_check check = nullptr);
+/// Of a collection that its first write creates. `own_dimension`: of the vectors that the client has sent, if any.
+result<collection_config> default_config(const context& c, const std::string& name, std::optional<std::size_t> own_dimension);
+struct opened_collection {
+  reader_ptr reader;
+  bool created = false;
+};
+/// Opens the collection. If it is missing, and the tenant has room for the points that are `coming`, it is made with `default_config`,
+/// unless `check` fails.
+reply<opened_collection> open_or_create(context& c, std::string name, std::vector<const point*> coming, std::optional<std::size_t> own_dimension,
+                                        creation_check check);
 /// The configuration of the collection, or the one that `open_or_create` would give it, for embedding texts: see `check_embedding_model`.
 reply<collection_config> embedding_config(context& c, std::string name);
 /// None until the upgrade is finalized, because an earlier version would not apply them.

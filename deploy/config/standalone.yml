@@ -27,7 +27,6 @@ collections:
   defaults:
     dimension: 512
     metric: cosine
-    embedding_provider: bm25
     quantization: none
     hnsw:
       m: 16

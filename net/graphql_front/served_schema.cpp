@@ -113,7 +113,7 @@ type QueryHit { id: String! score: Float! "Its value of groupBy" group: JSON pay
 type QueryResult { results: [QueryHit!]! mode: QueryMode! }
 input CreateCollectionInput {
   name: String!
-  dimension: Int!
+  "Of your own vectors. Without it, the collection gets the node's embedding model, if there is one" dimension: Int
   metric: GqlDistanceMetric = COSINE
   "As in POST /collections; dimension may then be 0" namedVectors: JSON
   hnswM: Int

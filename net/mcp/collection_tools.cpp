@@ -72,6 +72,7 @@ tool_reply create_collection_tool(tool_run& run) {
   if (!made) co_return made.error();
   result_writer out;
   write_vector_space(out.json().member("status", "created"), made->record.config);
+  out.json().member("embedding_provider", made->record.config.embedding_provider);
   co_return out.take();
 }
 

@@ -57,15 +57,8 @@ tool_reply core_list_collections(tool_run& run) {
   co_return out.take();
 }
 
-/// A dimension announces the client's own vectors, which no model of the node can be compared with.
-std::string default_model(const tool_run& run) {
-  const auto models = models_of(run.c);
-  return models.empty() || run.arguments["dimension"].present() ? "bm25" : models.front();
-}
-
 tool_reply core_create_collection(tool_run& run) {
-  const auto model = default_model(run);
-  const auto made = co_await rest::create_collection_from(run.c, run.arguments, model);
+  const auto made = co_await rest::create_collection_from(run.c, run.arguments);
   if (!made) co_return made.error();
   result_writer out;
   write_brief(out.json(), *made);

@@ -26,7 +26,7 @@ std::string_view capabilities(const turn& t) {
                         : R"({"tools":{"listChanged":false},"resources":{"listChanged":false,"subscribe":false}})";
 }
 constexpr std::string_view instructions =
-    "A vector database. list_collections lists the collections; search finds points in a collection by text or vector, and takes a payload filter; insert_text adds a text that is searchable immediately. execute_cypher queries and changes the property graph. Errors name the invalid argument and what it must be.";
+    "A vector database. list_collections lists the collections; search finds points in a collection by text or vector, and takes a payload filter; insert_text adds a text that is searchable immediately. execute_cypher queries and changes the property graph. Errors name the invalid argument and what it must be. For texts and vectors alone, connect to /mcp?tools=core, which has a few simpler tools.";
 constexpr std::string_view core_instructions =
     "A search database. A collection holds points: texts or vectors, each with an id and a JSON payload. A text is "
     "stored as payload.content. Begin with list_collections. Errors say what to change.";

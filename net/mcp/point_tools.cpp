@@ -6,6 +6,7 @@
 #include "net/mcp/tool_run.hpp"
 #include "net/rest/data_request.hpp"
 #include "net/rest/point_writes.hpp"
+#include "net/rest/shapes.hpp"
 #include "storage/json/vector_request.hpp"
 
 namespace waggle::mcp {
@@ -51,6 +52,7 @@ std::string batch_report(tool_run& run, const ops::write_result& batch, const ba
   w.member("count", count).member(words.done, batch.done).member("failed", failed).member("total_operations", count);
   w.member("successful_operations", count - failed).member("failed_operations", failed);
   w.member("duration_ms", ms).member("errors", errors);
+  rest::write_created(w, batch);
   write_batch_items(out, batch, words.id);
   return out.take();
 }
@@ -78,6 +80,7 @@ tool_reply insert_text_tool(tool_run& run) {
   auto& w = out.json().member("status", "inserted");
   if (!ids.empty()) w.member("vector_id", ids.front());
   w.member("vector_ids", ids).member("collection", run.collection).member("encrypted", false);
+  rest::write_created(w, *done);
   co_return out.take();
 }
 

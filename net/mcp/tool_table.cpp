@@ -84,13 +84,13 @@ constexpr std::array contextual_in{query, collection,
 
 constexpr std::array create_in{
     argument{"name", is_text, "Name of the new collection", true},
-    argument{"dimension", R"("type":"integer","minimum":0,"maximum":65536)", "That of your vectors, or for texts that of the embedding_provider in list_providers; 0 if there are only named_vectors", true},
+    argument{"dimension", R"("type":"integer","minimum":0,"maximum":65536)", "Only for vectors of your own; 0 if there are only named_vectors"},
     argument{"metric", R"("type":"string","default":"cosine")", "cosine, euclidean, dot or manhattan"},
     argument{"named_vectors", is_object, "Further vectors, by name: {type: dense, sparse or multi; dimension; metric; idf}"},
     argument{"description", is_words, "What the collection is for"},
-    argument{"embedding_provider", is_words, "One of list_providers; the default if left out. With bm25, texts are found by their words and not by meaning"},
+    argument{"embedding_provider", is_words, "One of list_providers, or none; if left out, the default, or none beside a dimension. With none or bm25, texts are found by their words and not by meaning"},
     argument{"graph", R"("type":"object","properties":{"enabled":{"type":"boolean"}})", "Not available yet: leave it out"}};
-constexpr std::array create_out{output{"status", is_words}, output{"name", is_words}, output{"dimension", is_count}, output{"metric", is_words}};
+constexpr std::array create_out{output{"status", is_words}, output{"name", is_words}, output{"dimension", is_count}, output{"metric", is_words}, output{"embedding_provider", is_words}};
 constexpr std::array delete_collection_out{output{"status", is_words}, output{"name", is_words}};
 
 constexpr std::array delete_in{collection,
@@ -224,7 +224,7 @@ constexpr std::array table{
     tool{"search_extra", "Search in several ways", "Search one collection by text with several strategies, and fuse the results by rank.", 'R', false, true, "", "", extra_in, hits_answer},
     tool{"search_hybrid", "Hybrid search", "Run a vector search and a text search in one collection, and fuse the results.", 'R', false, true, "POST", "/collections/{name}/hybrid_search", hybrid_in, hybrid_out},
     tool{"search_intelligent", "Search everything", "Search all or some collections by text, and diversify the results.", 'R', false, true, "POST", "/intelligent_search", intelligent_in, intelligent_out},
-    tool{"search_semantic", "Search by text", "Search one collection by text: by meaning if its embedding_provider is a model, by keywords only if it is bm25.", 'R', false, true, "POST", "/collections/{name}/search/text", semantic_in, hits_answer},
+    tool{"search_semantic", "Search by text", "Search one collection by text: by meaning if its embedding_provider is a model, by keywords only if it is none or bm25.", 'R', false, true, "POST", "/collections/{name}/search/text", semantic_in, hits_answer},
     tool{"update_vector", "Update a vector", "Replace text, vector or metadata of one vector; the rest stays.", 'W', true, true, "POST", "/update", update_in, update_out},
 };
 // clang-format on

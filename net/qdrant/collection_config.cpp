@@ -143,7 +143,6 @@ result<wanted_collection> read_collection(json_value json, std::string name, con
   wanted_collection wanted;
   auto& config = wanted.config;
   config.name = std::move(name);
-  config.embedding_provider = defaults.embedding_provider;
   config.hnsw = {defaults.hnsw_m, defaults.hnsw_ef_construction, defaults.hnsw_ef_search};
   config.quantization = defaults.quantization;
   if (auto read = read_quantization(body["quantization_config"], config.quantization); !read) return read.error();

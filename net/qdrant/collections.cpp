@@ -1,4 +1,5 @@
 // Collections.
+#include "actors/operations/default_provider.hpp"
 #include "actors/operations/vector_declarations.hpp"
 #include "net/qdrant/collection_config.hpp"
 #include "net/qdrant/envelope.hpp"
@@ -25,6 +26,7 @@ answer create_collection(handler_context& c) {
   if (!name) co_return name.error();
   auto wanted = read_collection(body->root(), name->str(), c.config.collections);
   if (!wanted) co_return wanted.error();
+  wanted->config.embedding_provider = ops::default_provider(c, wanted->config.dimension);
   auto made = co_await ops::create_collection(c, *wanted);
   if (!made) co_return made.error();
   co_return enveloped(c.http(), "true");

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/operations/collections.hpp"
+#include "actors/operations/default_provider.hpp"
 #include "actors/operations/query_result.hpp"
 #include "actors/operations/vector_source.hpp"
 #include "base/limits.hpp"
@@ -37,19 +38,39 @@ bool fits_provider(vector_origin source, const collection_config& config, const 
   return source == (has_model ? vector_origin::model : vector_origin::client);
 }
 
-result<ops::wanted_collection> read_wanted_collection(handler_context& c, json_members members,
-                                                      std::string_view provider) {
-  auto defaults = c.config.collections;
-  if (const auto named = members["embedding_provider"]; named.is_string()) provider = named.as_string();
-  if (!provider.empty()) {
-    defaults.embedding_provider = provider;
-    if (const auto own = c.db.providers().dimension(defaults.embedding_provider, defaults.dimension))
-      defaults.dimension = static_cast<decltype(defaults.dimension)>(*own);
-    else if (provider == ops::no_provider)
-      defaults.dimension = 0;
+/// Vectorizer's Go and C# SDKs send a dimension of 0 in `config` for none.
+bool announces_own_vectors(json_members members) {
+  for (const std::string_view name : {"dimension", "size"}) {
+    std::uint64_t nested = 0;
+    if (!members[name].missing() || (members["config"][name].get_uint64(nested) && nested != 0)) return true;
   }
+  const auto source = members["vector_source"];
+  return !members["vectors"].missing() || !members["named_vectors"].missing() ||
+         (source.is_string() && source.as_string() == "client");
+}
+
+/// These sources are only those of the provider `bm25`.
+bool states_word_hashes(json_members members) {
+  const auto source = members["vector_source"];
+  return source.is_string() && (source.as_string() == "word_hashes" || source.as_string() == "automatic");
+}
+
+result<ops::wanted_collection> read_wanted_collection(handler_context& c, json_members members) {
+  auto defaults = c.config.collections;
+  const auto named = members["embedding_provider"];
+  const bool is_chosen = named.is_string() || states_word_hashes(members);
+  if (named.is_string())
+    defaults.embedding_provider = named.as_string();
+  else
+    defaults.embedding_provider = is_chosen ? std::string("bm25") : ops::default_provider(c);
+  if (const auto own = c.db.providers().dimension(defaults.embedding_provider, defaults.dimension))
+    defaults.dimension = static_cast<decltype(defaults.dimension)>(*own);
+  else if (is_chosen && defaults.embedding_provider == ops::no_provider)
+    defaults.dimension = 0;
   auto config = read_config(members, defaults, [&c](std::string_view name) { return c.scope.bare_name(name); });
   if (!config) return config.error();
+  if (!is_chosen && announces_own_vectors(members))
+    config->embedding_provider = ops::default_provider(c, config->dimension);
   ops::wanted_collection wanted{std::move(*config), {}, true};
   if (const auto analysis = members["text_analysis"]; !analysis.missing()) {
     const auto valid = read_text_analysis(analysis);
@@ -73,9 +94,8 @@ result<ops::wanted_collection> read_wanted_collection(handler_context& c, json_m
 
 }  // namespace
 
-ops::reply<collection_summary> create_collection_from(handler_context& c, json_members members,
-                                                      std::string_view default_provider) {
-  auto wanted = read_wanted_collection(c, members, default_provider);
+ops::reply<collection_summary> create_collection_from(handler_context& c, json_members members) {
+  auto wanted = read_wanted_collection(c, members);
   if (!wanted) co_return wanted.error();
   const auto made = co_await ops::create_collection(c, *wanted);
   if (!made) co_return made.error();
@@ -176,10 +196,11 @@ void write_hnsw(json_writer& w, const collection_config& config) {
 }
 
 void write_providers(json_writer& w, const handler_context& c) {
+  const auto chosen = ops::default_provider(c);
   w.key("providers").begin_array();
   for (const auto& one : c.db.providers().list(c.config.collections.dimension)) {
     w.begin_object().member("name", one.name).member("dimension", one.dimension);
-    w.member("default", one.name == c.config.collections.embedding_provider).end_object();
+    w.member("default", one.name == chosen).end_object();
   }
   w.end_array();
 }

@@ -8,9 +8,8 @@
 
 namespace waggle::rest {
 
-/// `members`: those of POST /collections. `default_provider` replaces the configured one, and brings its dimension.
-ops::reply<collection_summary> create_collection_from(handler_context& c, json_members members,
-                                                      std::string_view default_provider = {});
+/// `members`: those of POST /collections.
+ops::reply<collection_summary> create_collection_from(handler_context& c, json_members members);
 
 struct collection_description {
   collection_summary summary;

@@ -2,6 +2,7 @@
 
 #include <cmath>
 
+#include "actors/operations/default_provider.hpp"
 #include "base/limits.hpp"
 #include "net/rest/handlers.hpp"
 
@@ -15,10 +16,12 @@ struct embed_request {
   embedding_use use = {};
 };
 
-result<embed_request> read_embed_request(const handler_context& c, json_members members) {
+result<embed_request> read_embed_request(const handler_context& c, json_members members,
+                                         std::string_view without_model) {
   decoder fields(members);
-  embed_request request{fields.text({"text"}),
-                        fields.optional_text({"model"}).value_or(c.config.collections.embedding_provider)};
+  auto model = ops::default_provider(c);
+  if (!c.db.providers().is_remote(model) && c.config.collections.embedding_provider != "bm25") model = without_model;
+  embed_request request{fields.text({"text"}), fields.optional_text({"model"}).value_or(model)};
   const auto asked = fields.optional_integer({"dimension"}, 1, limits::dimension_max);
   const auto parameters = members["parameters"];
   if (std::uint64_t most = 0; parameters["max_length"].get_uint64(most) && most > 0 && request.text.size() > most)
@@ -35,6 +38,10 @@ result<embed_request> read_embed_request(const handler_context& c, json_members 
   request.use.untruncated = true;
   if (fields.failed()) return fields.fault();
   if (request.text.empty()) return failure::validation("text", "must not be empty");
+  if (request.model.empty())
+    return failure::validation("model",
+                               "is required, because this node has no default embedding model; name a provider of "
+                               "embedding.providers_file, or `bm25` for word hashes");
   const auto own = c.db.providers().dimension(request.model, c.config.collections.dimension);
   if (!own) return own.error();
   request.dimension = asked.value_or(*own);
@@ -50,8 +57,9 @@ void scale_to_unit_length(std::vector<float>& vector) {
 
 }  // namespace
 
-ops::reply<embedded_text> embed_requested_text(handler_context& c, json_members members) {
-  auto request = read_embed_request(c, members);
+ops::reply<embedded_text> embed_requested_text(handler_context& c, json_members members,
+                                               std::string_view without_model) {
+  auto request = read_embed_request(c, members, without_model);
   if (!request) co_return request.error();
   // Copies of the text, and a hash for each of its words.
   if (const auto room = co_await c.scope.reserve_input(9 * request->text.size()); !room) co_return room.error();

@@ -23,15 +23,19 @@ std::string write_upserted(const finished_write& finished, double seconds) {
     for (const auto& item : done.items) w.value(item.id);
     w.end_array();
   }
+  write_created(w, done);
   w.member("time", seconds).end_object();
   return out;
 }
 
-std::string write_one_text(const std::string& collection, const ops::batch_item& text) {
+std::string write_one_text(const std::string& collection, const ops::write_result& done) {
+  const auto& text = done.items.front();
   std::string out;
   json_writer w(out);
   w.begin_object().member("message", "Text inserted").member("vectors_created", text.point_ids.size());
-  w.member("vector_ids", text.point_ids).member("collection", collection).member("chunked", text.chunked).end_object();
+  w.member("vector_ids", text.point_ids).member("collection", collection).member("chunked", text.chunked);
+  write_created(w, done);
+  w.end_object();
   return out;
 }
 
@@ -48,7 +52,7 @@ std::string write_finished(call_context& scope, write_form form, const finished_
   switch (form) {
     case write_form::points: return write_upserted(finished, watch.seconds());
     case write_form::vectors: return write_batch(scope, done, name, "insert", "inserted", watch.ms());
-    case write_form::text: return write_one_text(name, done.items.front());
+    case write_form::text: return write_one_text(name, done);
     case write_form::texts: return write_batch(scope, done, name, "insert", "inserted", watch.ms(), "client_id");
     case write_form::deletion: return write_one_deletion(done.items.front().id);
     case write_form::deletions: return write_batch(scope, done, name, "delete", "deleted", watch.ms());
@@ -56,12 +60,20 @@ std::string write_finished(call_context& scope, write_form form, const finished_
   }
 }
 
+bool is_below_vectorizer_prefix(std::string_view path) {
+  return path.find("/vectorizer/") < path.find("/collections/");
+}
+
 answer show_point(handler_context& c, const std::string& name, const std::string& id) {
-  const auto found = co_await ops::get_point(c, name, id);
+  auto found = co_await ops::get_point(c, name, id);
   if (!found) co_return found.error();
+  auto& shown = found->record.data;
+  const auto& config = found->collection->record().config;
+  const auto hashes = hashes_for_sdks(shown.vector, shown.payload, config);
+  if (!hashes.empty() && is_below_vectorizer_prefix(c.http().raw_path)) shown.vector = hashes;  // Python reads `vector`
   std::string out;
   json_writer w(out);
-  write_vector(w, found->record, found->collection->record().config, found->chunk_ids);
+  write_vector(w, found->record, config, found->chunk_ids, hashes);
   co_return json_response(std::move(out));
 }
 

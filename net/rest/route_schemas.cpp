@@ -48,7 +48,8 @@ constexpr named_schema named[] = {
     {"NewText", "{id|client_id?: Id, text: string, metadata|payload?: object, expires_at?: integer | null, auto_chunk?: boolean, chunk_size?: integer, chunk_overlap?: integer, public_key?: null}"},
     {"ChangedVector", "{" WAGGLE_CHANGING "}"},
     {"BatchOptions", "{atomic?: boolean}"},
-    {"Batch", "{collection: string, success: boolean, operation: string, count: integer, inserted?: integer, updated?: integer, deleted?: integer, failed: integer, total_operations: integer,"
+    {"CreatedCollection", "{name: string, dimension: integer, metric: string, embedding_provider: string}"},
+    {"Batch", "{collection: string, created_collection?: CreatedCollection, success: boolean, operation: string, count: integer, inserted?: integer, updated?: integer, deleted?: integer, failed: integer, total_operations: integer,"
      " successful_operations: integer, failed_operations: integer, duration_ms: number, errors: [string], results: [BatchItem], warnings?: [string]}"},
     {"BatchItem", "{index: integer, status: string, id?: string, client_id?: string, vector_ids?: [string], vectors_created?: integer, chunked?: boolean, error?: string, error_type?: string}"},
     {"Transferred", "{src: string, dst: string, requested: integer, moved?: integer, copied?: integer, failed: integer, results: [{id: string, status: string, error?: string}]}"},
@@ -115,7 +116,7 @@ constexpr named_schema named[] = {
     // Vectorizer's SDKs
     {"VectorizerCollection", "{name: string, dimension: integer, metric: string, embedding_provider: string, vector_count: integer, document_count: integer, size: CollectionSize, quantization: object,"
      " normalization: object, status: string, created_at: string, updated_at: string, indexing_status: object, vector_count_history?: [{at: integer, count: integer}]}"},
-    {"VectorizerBatch", "{collection: string, count: integer, inserted?: integer, updated?: integer, deleted?: integer, failed: integer, results: [BatchItem]}"},
+    {"VectorizerBatch", "{collection: string, created_collection?: CreatedCollection, count: integer, inserted?: integer, updated?: integer, deleted?: integer, failed: integer, results: [BatchItem]}"},
     {"VectorizerHit", "{id: string, score: number, vector: [number], payload: object, metadata: object, content?: string}"},
     {"VectorizerFound", "{results: [VectorizerHit], total_results: integer, limit: integer, collection: string, query?: string, query_type?: string, file_path?: string,"
      " query_sparse?: SparseVector | null, alpha?: number, algorithm?: string, duration_ms?: integer}"},
@@ -181,7 +182,7 @@ constexpr route_schema schemas[] = {
      "{target_encoding: \"sq8\" | \"pq\" | \"binary\" | \"fp32\"}", ""},
     {"POST /collections/{name}/ttl", "{collection: string, ttl_secs: integer | null, status: string}", "{ttl_secs: integer | null}", ""},
     // insert
-    {"POST /insert", "{message: string, vectors_created: integer, vector_ids: [string], collection: string, chunked: boolean}", one_text, "create?: boolean"},
+    {"POST /insert", "{message: string, vectors_created: integer, vector_ids: [string], collection: string, chunked: boolean, created_collection?: CreatedCollection}", one_text, "create?: boolean"},
     {"POST /insert_texts", "Batch", text_batch, "create?: boolean"},
     {"POST /batch_insert", "Batch", text_batch, "create?: boolean"},
     {"POST /insert_vectors", "Batch", vector_batch_request, "create?: boolean"},
@@ -420,7 +421,7 @@ constexpr route_schema schemas[] = {
     {"GET /vectorizer/collections", "{collections: [VectorizerCollection], total_collections: integer}", "", "limit?: integer, offset?: integer"},
     {"POST /vectorizer/collections", "{message: string, collection: string, name: string, dimension: integer, metric: string, config: {dimension: integer, metric: string}} | VectorizerCollection", "NewCollection", ""},
     {"GET /vectorizer/collections/{name}", "VectorizerCollection", "", ""},
-    {"POST /vectorizer/insert", "{message: string, vectors_created: integer, vector_ids: [string], vector_id?: string, collection: string, chunked: boolean}", one_text, ""},
+    {"POST /vectorizer/insert", "{message: string, vectors_created: integer, vector_ids: [string], vector_id?: string, collection: string, chunked: boolean, created_collection?: CreatedCollection}", one_text, ""},
     {"POST /vectorizer/insert_texts", "VectorizerBatch", text_batch, ""},
     {"POST /vectorizer/batch_insert", "VectorizerBatch", text_batch, ""},
     {"POST /vectorizer/insert_vectors", "VectorizerBatch", vector_batch_request, ""},

@@ -29,7 +29,7 @@ answer_size size_of_hits(const ops::search_result& found, const ops::search_requ
 }
 
 /// `floats` is a buffer that all hits share.
-void write_hit_data(json_writer& w, const found_row& hit, const vector_schema& schema,
+void write_hit_data(json_writer& w, const found_row& hit, const collection_config& config,
                     const ops::search_request& request, std::string& floats) {
   const auto& show = request.show;
   if (show.vector) {
@@ -37,8 +37,13 @@ void write_hit_data(json_writer& w, const found_row& hit, const vector_schema& s
     floats.clear();
     append_floats(floats, hit.row.vector);
     w.member_raw("vector", floats);
-    if (!request.compact) w.member_raw("data", floats);
-    write_named_vectors(w, hit.row.vectors, &schema);
+    if (!request.compact) {
+      if (const auto hashes = hashes_for_sdks(hit.row.vector, hit.row.payload, config); !hashes.empty())
+        w.member("data", std::span<const float>(hashes));
+      else
+        w.member_raw("data", floats);
+    }
+    write_named_vectors(w, hit.row.vectors, &config.vectors);
   }
   if (show.payload.is_unchanged()) {
     w.member_raw("payload", payload_json(hit));
@@ -74,14 +79,13 @@ result<void> write_hits(call_context& scope, std::string& written, json_writer& 
                         const ops::search_request& request, bool distances) {
   auto fits = size_of_hits(found, request).reserve(scope, written);
   const auto reserved = std::min(written.capacity(), response_bytes_max);
-  const auto& schema = found.config().vectors;
   std::string floats;
   w.begin_array();
   found.each_point([&](const ops::scored_point& hit, const ops::point_group* group) {
     if (!fits) return;
     w.begin_object().member("id", hit.row.id).member("score", hit.score);
     if (group != nullptr) w.member_raw("group", group->id);
-    write_hit_data(w, hit, schema, request, floats);
+    write_hit_data(w, hit, found.config(), request, floats);
     if (distances) w.member("distance", hit.distance);
     w.end_object();
     if (written.size() > reserved) fits = answer_fits(scope, written.size());

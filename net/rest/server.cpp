@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "actors/metering/slow_searches.hpp"
+#include "actors/operations/default_provider.hpp"
 #include "config/settings.hpp"
 #include "metrics/metrics.hpp"
 #include "net/rest/collection_calls.hpp"
@@ -81,7 +82,7 @@ answer get_database_stats(server_context& c) {
   w.end_array().member("collections_truncated", list->size() > shown_max);
   w.member("default_quantization", c.config.collections.quantization).member("compression_ratio", totals.compression_ratio);
   write_providers(w, c);
-  w.member("default_provider", c.config.collections.embedding_provider);
+  w.member("default_provider", ops::default_provider(c));
   // What the node takes is no tenant's business.
   if (c.scope.who().standalone()) w.member("memory_usage_bytes", c.node.resident_bytes());
   w.end_object();

@@ -4,6 +4,7 @@
 #include <limits>
 
 #include "actors/operations/collections.hpp"
+#include "actors/operations/hashed_texts.hpp"
 #include "actors/operations/vector_source.hpp"
 #include "base/time_slice.hpp"
 #include "net/rest/collection_calls.hpp"
@@ -93,12 +94,29 @@ void write_collection(json_writer& w, const collection_summary& c) {
   w.end_object();
 }
 
-void write_vector(json_writer& w, const point_record& p, const collection_config& collection, const std::vector<std::string>& chunk_ids) {
+std::vector<float> hashes_for_sdks(std::span<const float> stored, std::string_view payload, const collection_config& collection) {
+  if (!stored.empty() || collection.embedding_provider != ops::no_provider) return {};
+  return ops::content_hashes(payload, collection.dimension);
+}
+
+void write_created(json_writer& w, const ops::write_result& done) {
+  if (!done.created) return;
+  const auto& made = *done.created;
+  w.key("created_collection").begin_object().member("name", made.name).member("dimension", made.dimension);
+  w.member("metric", metric_name(made.measure)).member("embedding_provider", made.embedding_provider).end_object();
+}
+
+void write_vector(json_writer& w, const point_record& p, const collection_config& collection, const std::vector<std::string>& chunk_ids,
+                  std::span<const float> hashes) {
   const std::string_view payload = p.data.payload.empty() ? "{}" : std::string_view(p.data.payload);
   std::string floats;
   append_floats(floats, p.data.vector);
   w.begin_object().member("id", p.data.id.str());
-  w.member_raw("vector", floats).member_raw("data", floats);
+  w.member_raw("vector", floats);
+  if (hashes.empty())
+    w.member_raw("data", floats);
+  else
+    w.member("data", hashes);
   w.member_raw("payload", payload).member_raw("metadata", payload);
   if (!p.data.sparse.empty()) {
     w.key("sparse").begin_object().key("indices").begin_array();
@@ -139,6 +157,7 @@ std::string write_batch(call_context& scope, const ops::write_result& a, std::st
   w.member("count", a.items.size()).member(done_member, a.done).member("failed", failed);
   w.member("total_operations", a.items.size()).member("successful_operations", a.items.size() - failed);
   w.member("failed_operations", failed).member("duration_ms", duration_ms);
+  write_created(w, a);
   w.key("errors").begin_array();
   for (const auto& item : a.items)
     if (item.code != ec::ok) w.value(item.error);

@@ -1,5 +1,6 @@
 #pragma once
 // The contract's shared JSON shapes: C (collection), V (vector), BR (rest.md §1). Pure; any thread.
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -22,8 +23,13 @@ void write_time(json_writer& w, std::string_view name, std::int64_t unix_ms);
 void write_collection_members(json_writer& w, const collection_summary& c);
 void write_collection(json_writer& w, const collection_summary& c);
 
-/// V. `version` is the point's sequence number.
-void write_vector(json_writer& w, const point_record& p, const collection_config& collection, const std::vector<std::string>& chunk_ids = {});
+/// V. `version` is the point's sequence number. `hashes`, if there are any, are shown as `data`.
+void write_vector(json_writer& w, const point_record& p, const collection_config& collection, const std::vector<std::string>& chunk_ids = {},
+                  std::span<const float> hashes = {});
+/// What Vectorizer's SDKs get for a text that is stored without a vector; empty for any other point.
+std::vector<float> hashes_for_sdks(std::span<const float> stored, std::string_view payload, const collection_config& collection);
+/// The member `created_collection`, if the write has created one.
+void write_created(json_writer& w, const ops::write_result& done);
 
 inline constexpr std::size_t response_bytes_max = 256u << 20;
 /// PAYLOAD_TOO_LARGE beyond `response_bytes_max`.

@@ -1,5 +1,6 @@
 // Collections and totals. The requests are the native ones. The SDKs reject members that they do not know, and Rust's
 // rejects null for a number, so the responses are Vectorizer's own.
+#include "actors/operations/default_provider.hpp"
 #include "net/rest/collection_calls.hpp"
 #include "net/rest/node_state.hpp"
 #include "net/vectorizer/handlers.hpp"
@@ -40,7 +41,7 @@ answer get_stats(rest::server_context& c) {
   w.member("total_vectors", totals.points).member("uptime_seconds", c.node.uptime_seconds());
   w.member("version", c.node.version).member("default_quantization", c.config.collections.quantization);
   rest::write_providers(w.member("compression_ratio", totals.compression_ratio), c);
-  w.member("default_provider", c.config.collections.embedding_provider).end_object();
+  w.member("default_provider", ops::default_provider(c)).end_object();
   co_return rest::json_response(std::move(text));
 }
 

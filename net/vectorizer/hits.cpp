@@ -18,15 +18,16 @@ void search_response::begin_hit(const ops::scored_point& hit, bool content_requi
 }
 
 /// Vectorizer sends `payload`, which Go reads. Rust reads only `content` and `metadata`.
-result<void> search_response::write_points(const ops::scored_points& found) {
+result<void> search_response::write_points(const ops::scored_points& found, const collection_config& config) {
   rest::answer_size size;
-  for (const auto& hit : found) size.add_row(hit.row.id.size() + 2 * hit.row.payload.size(), hit.row.vector.size());
+  for (const auto& hit : found) size.add_row(hit.row.id.size() + 2 * hit.row.payload.size(), config.dimension);
   if (auto room = size.reserve(scope_, text_); !room) return room;
   out_.begin_array();
   for (const auto& hit : found) {
     begin_hit(hit, false);
+    const auto hashes = rest::hashes_for_sdks(hit.row.vector, hit.row.payload, config);
     out_.member_raw("payload", rest::payload_json(hit))
-        .member("vector", std::span<const float>(hit.row.vector))
+        .member("vector", hashes.empty() ? std::span<const float>(hit.row.vector) : std::span<const float>(hashes))
         .end_object();
     if (auto fits = rest::answer_fits(scope_, text_.size()); !fits) return fits;
   }

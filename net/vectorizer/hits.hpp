@@ -19,7 +19,7 @@ class search_response {
   /// For everything but hits. The response's object is open.
   json_writer& out() { return out_; }
   /// An array of hits with their vectors.
-  result<void> write_points(const ops::scored_points& found);
+  result<void> write_points(const ops::scored_points& found, const collection_config& config);
   /// The members `results` and `total_results` of a search that returns texts.
   result<void> write_texts(const ops::collection_hits& found);
   std::string finish();

@@ -118,7 +118,6 @@ ops::search_request search_reader::hybrid() {
   return request;
 }
 
-/// The SDKs' thresholds are similarities of embeddings, which a BM25 score is not.
 ops::search_request search_reader::semantic() {
   constexpr float default_threshold = 0.5;
   auto request = read_text("max_results");

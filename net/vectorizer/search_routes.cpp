@@ -1,11 +1,14 @@
 // Vectorizer's search routes. Each is a decoder and an encoder around one operation.
 #include <map>
+#include <optional>
+#include <vector>
 
 #include "net/rest/data_request.hpp"
 #include "net/rest/route_caller.hpp"
 #include "net/vectorizer/handlers.hpp"
 #include "net/vectorizer/hits.hpp"
 #include "net/vectorizer/search_bodies.hpp"
+#include "net/vectorizer/text_similarity.hpp"
 
 namespace waggle::vectorizer {
 namespace {
@@ -21,15 +24,16 @@ result<Request> decode_search(const handler_context& c, json_value body, Request
 }
 
 /// The members that all searches for points have.
-result<void> write_found(search_response& response, const ops::scored_points& points, std::string_view collection,
-                         std::size_t limit) {
+result<void> write_found(search_response& response, const ops::scored_points& points, const collection_config& config,
+                         std::string_view collection, std::size_t limit) {
   response.out().member("collection", collection).member("limit", limit).member("total_results", points.size());
   response.out().key("results");
-  return response.write_points(points);
+  return response.write_points(points, config);
 }
 
-result<std::string> write_point_search(call_context& scope, const ops::search_result& found,
-                                       const ops::search_request& request, const rest::stopwatch& watch) {
+result<std::string> write_point_search(call_context& scope, const ops::scored_points& points,
+                                       const collection_config& config, const ops::search_request& request,
+                                       const rest::stopwatch& watch) {
   search_response response(scope);
   auto& out = response.out();
   if (request.vector)
@@ -43,7 +47,7 @@ result<std::string> write_point_search(call_context& scope, const ops::search_re
     out.member("alpha", *request.hybrid.alpha).member("algorithm", request.hybrid.algorithm);
     out.member_raw("query_sparse", request.hybrid.sparse_json);
   }
-  if (auto fits = write_found(response, found.points, found.config().name, request.limit); !fits) return fits.error();
+  if (auto fits = write_found(response, points, config, config.name, request.limit); !fits) return fits.error();
   if (hybrid) out.member("duration_ms", watch.ms());
   return response.finish();
 }
@@ -72,8 +76,10 @@ answer search_points(handler_context& c, search_form form) {
   }
   const auto request = decode_search(c, body->root(), form);
   if (!request) co_return request.error();
+  const auto hashed = co_await search_hashed_texts(c, c.scope.path_value(0), *request);
+  if (!hashed) co_return hashed.error();
   const ops::encoder<ops::search_result> encode = [&](const ops::search_result& found) {
-    return write_point_search(c.scope, found, *request, watch);
+    return write_point_search(c.scope, *hashed ? **hashed : found.points, found.config(), *request, watch);
   };
   auto text = co_await ops::search(c, c.scope.path_value(0), *request, encode);
   if (!text) co_return text.error();
@@ -88,7 +94,9 @@ answer search_texts(handler_context& c, search_form form) {
   if (!name) co_return name.error();
   const auto request = decode_search(c, body->root(), form);
   if (!request) co_return request.error();
-  auto found = co_await ops::search(c, *name, *request);
+  auto searching =
+      form == &search_reader::semantic ? search_similar_texts(c, *name, *request) : ops::search(c, *name, *request);
+  auto found = co_await std::move(searching);
   if (!found) co_return found.error();
   ops::collection_hits texts;
   for (auto& point : found->points) texts.push_back({*name, request->text, std::move(point)});
@@ -122,13 +130,21 @@ answer batch_search(handler_context& c) {
   auto reading = c.db.take_in(c.scope, [&] { return decode_search(c, body->root(), &search_reader::batch); });
   const auto batch = co_await std::move(reading);
   if (!batch) co_return batch.error();
+  std::vector<std::optional<ops::scored_points>> hashed(batch->size());
+  for (std::size_t i = 0; i < hashed.size(); ++i) {
+    const auto& query = (*batch)[i];
+    if (!query) continue;
+    auto texts = co_await search_hashed_texts(c, *name, *query);
+    if (!texts) co_return texts.error();
+    hashed[i] = std::move(*texts);
+  }
   const auto queries = body->root()["queries"];
   auto sent = queries.as_array().begin();
   search_response response(c.scope);
   auto& out = response.out();
   std::size_t failed = 0;
   const ops::batch_sink write = [&](std::size_t index, const result<ops::search_result>& found) -> result<void> {
-    if (has_plain_texts(queries)) return found ? response.write_points(found->points) : found.error();
+    if (has_plain_texts(queries)) return found ? response.write_points(found->points, found->config()) : found.error();
     const auto& request = (*batch)[index];
     out.begin_object().member("index", index).member("status", found ? "ok" : "error");
     if (!request || !request->vector) echo_query(out, json_value(*sent));
@@ -136,7 +152,9 @@ answer batch_search(handler_context& c) {
     if (!found) {
       ++failed;
       out.member("error", found.error().message);
-    } else if (auto fits = write_found(response, found->points, *name, request->limit); !fits) {
+    } else if (auto fits = write_found(response, hashed[index] ? *hashed[index] : found->points, found->config(), *name,
+                                       request->limit);
+               !fits) {
       return fits;
     }
     out.end_object();

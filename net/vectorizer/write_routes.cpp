@@ -4,6 +4,7 @@
 #include "net/http/error_body.hpp"
 #include "net/rest/embedded_text.hpp"
 #include "net/rest/point_writes.hpp"
+#include "net/rest/shapes.hpp"
 #include "net/vectorizer/handlers.hpp"
 
 namespace waggle::vectorizer {
@@ -38,6 +39,7 @@ std::string sdk_batch(call_context& scope, const rest::finished_write& batch, wr
   json_writer w(text);
   w.begin_object().member("collection", batch.collection).member("count", items.size()).member(verb, batch.done.done);
   w.member("failed", std::ssize(items) - std::ranges::count(items, ec::ok, &ops::batch_item::code));
+  rest::write_created(w, batch.done);
   w.key("results").begin_array();
   for (std::size_t i = 0; i < items.size(); ++i) {
     scope.saw_batch_item(items[i].code);
@@ -70,6 +72,7 @@ answer insert_text(handler_context& c) {
   w.begin_object().member("message", "Text inserted").member("vectors_created", item.point_ids.size());
   w.member("vector_ids", item.point_ids).member("collection", written->collection).member("chunked", item.chunked);
   if (!item.point_ids.empty()) w.member("vector_id", item.point_ids.front());  // Go reads only this
+  rest::write_created(w, written->done);
   w.end_object();
   co_return rest::json_response(std::move(text));
 }
@@ -77,7 +80,7 @@ answer insert_text(handler_context& c) {
 answer embed_text(handler_context& c) {
   const auto body = co_await rest::read_body(c);
   if (!body) co_return body.error();
-  const auto made = co_await rest::embed_requested_text(c, body->root());
+  const auto made = co_await rest::embed_requested_text(c, body->root(), "bm25");
   if (!made) co_return made.error();
   std::string text;
   json_writer w(text);

@@ -85,7 +85,9 @@ archived_collection read_collection_settings(const said_collection& said, const 
   w.begin_object().member("name", is_graph ? "graph" : said.name).member("dimension", said.dimension).member("metric", said.metric).end_object();
   if (said.config.size() > 2) request.replace(request.size() - 1, 1, "," + said.config.substr(1));
   const auto root = parser.parse(request);
-  auto config = root ? rest::read_config(*root, defaults, {}) : result<collection_config>(root.error());
+  auto of_archive = defaults;
+  if (defaults.embedding_provider.empty() || defaults.embedding_provider == "none") of_archive.embedding_provider = "bm25";  // Vectorizer's default
+  auto config = root ? rest::read_config(*root, of_archive, {}) : result<collection_config>(root.error());
   if (config && config->embedding_provider.size() > provider_bytes_max) config = failure::validation("embedding_provider", "is too long");
   if (config)
     if (auto read = read_belongings(*root, out); !read) config = read.error();

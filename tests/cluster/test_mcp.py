@@ -23,7 +23,7 @@ def test_any_node_serves_any_call(make_cluster):
 def test_streams_pass_through_any_node(make_cluster, tmp_path):
     file = tmp_path / "providers.json"
     with EmbeddingServer() as endpoint:
-        file.write_text(json.dumps([{"name": "small", "url": endpoint.url, "dimension": DIMENSION, "batch_max": 1, "concurrency": 1}]))
+        file.write_text(json.dumps([{"name": "small", "url": endpoint.url, "model": "text-small", "dimension": DIMENSION, "batch_max": 1, "concurrency": 1}]))
         cluster = make_cluster(**{"embedding.providers_file": str(file)})
         cluster.any().ok("POST", "/collections", {"name": "docs", "dimension": DIMENSION, "embedding_provider": "small"})
         endpoint.mode = "slow 0.1"

@@ -59,7 +59,7 @@ def test_a_carriage_return_is_no_part_of_a_listed_secret(check, tmp_path):
 
 def test_a_tilde_is_the_home_directory(check, tmp_path):
     home = tmp_path / "home"
-    provider = {"name": "p", "url": "http://127.0.0.1:1/", "dimension": 2, "api_key_file": "~/key"}
+    provider = {"name": "p", "url": "http://127.0.0.1:1/", "model": "m", "dimension": 2, "api_key_file": "~/key"}
     write(home / "key", "k" * 32)
     write(home / "providers.json", json.dumps([provider]), "utf-8-sig")
     write(home / "more.yml", "auth.jwt_secret_file: ~/key\nembedding.providers_file: ~/providers.json")

@@ -16,7 +16,14 @@ def configure(directory, server, **members):
     key, providers = directory / "key", directory / "providers.json"
     key.write_text(KEY)
     key.chmod(0o600)
-    provider = {"name": "small", "url": server.url, "dimension": DIMENSION, "api_key_file": str(key), **members}
+    provider = {
+        "name": "small",
+        "url": server.url,
+        "model": "text-small",
+        "dimension": DIMENSION,
+        "api_key_file": str(key),
+        **members,
+    }
     providers.write_text(json.dumps([provider]))
     return {"embedding.providers_file": providers}
 

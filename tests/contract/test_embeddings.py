@@ -368,6 +368,7 @@ def check_config(tmp_path, **settings):
     ({"url": "http://user:pass@example.com/"}, "must not hold a user name"),
     ({"url": "http://example.com:x/"}, "port"),
     ({"url": None}, "must begin with http:// or https://"),
+    ({"model": None}, "model is required"),
     ({"dimension": None}, "dimension must be an integer between 1 and 65536"),
     ({"dimension": "64"}, "dimension must be an integer"),
     ({"timeout_ms": 0}, "timeout_ms must be an integer between 1 and 300000"),
@@ -403,8 +404,8 @@ def test_key_files_are_private(tmp_path):
         assert checked.returncode == 78 and "one key of visible ASCII characters" in checked.stderr, checked
 
 
-@pytest.mark.parametrize("text", ["", "{}", "[1]", "[{]", '[{"name":"a","url":"http://h","dimension":1}, '
-                                                         '{"name":"a","url":"http://h","dimension":1}]'])
+@pytest.mark.parametrize("text", ["", "{}", "[1]", "[{]", '[{"name":"a","url":"http://h","model":"m","dimension":1}, '
+                                                         '{"name":"a","url":"http://h","model":"m","dimension":1}]'])
 def test_wrong_json(tmp_path, text):
     (tmp_path / "p.json").write_text(text)
     assert check_config(tmp_path, embedding__providers_file=tmp_path / "p.json").returncode == 78

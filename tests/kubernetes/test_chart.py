@@ -195,7 +195,7 @@ def test_only_the_nodes_reach_the_embedder_and_they_have_its_key(render):
 
 
 def test_the_node_accepts_the_providers_of_the_embedder(render, tmp_path):
-    other = {"name": "other", "url": "http://127.0.0.1:1/v1/embeddings", "dimension": 3}
+    other = {"name": "other", "url": "http://127.0.0.1:1/v1/embeddings", "model": "m", "dimension": 3}
     objects = render({"embedder": {"enabled": True, "otherProviders": [other]}})
     assert pod_of(objects) != pod_of(render({"embedder": {"enabled": True}}))
     assert config_of(objects)["embedding"] == {"providers_file": "/etc/waggle/providers.json"}

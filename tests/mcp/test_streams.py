@@ -23,7 +23,7 @@ class Slow:
 
     def __init__(self, make_node, tmp_path, endpoint, revision):
         file = tmp_path / "providers.json"
-        file.write_text(json.dumps([{"name": "small", "url": endpoint.url, "dimension": DIMENSION, "timeout_ms": 10000, "batch_max": 1, "concurrency": 1}]))
+        file.write_text(json.dumps([{"name": "small", "url": endpoint.url, "model": "text-small", "dimension": DIMENSION, "timeout_ms": 10000, "batch_max": 1, "concurrency": 1}]))
         self.endpoint = endpoint
         self.node = make_node({"embedding.providers_file": str(file)}).start()
         self.client = self.node.client()

@@ -184,12 +184,12 @@ struct command_line {
     remove->add_option("name", collection, "Name of the collection")->required();
     create_command = collections->add_subcommand("create", "Create a collection");
     create_command->add_option("name", create.name, "Name of the collection")->required();
-    create_command->add_option("--dimension", create.dimension, "Vector dimension (default: the embedding provider's, or 512)")
+    create_command->add_option("--dimension", create.dimension, "Dimension of your own vectors (default: the embedding provider's, or the node's)")
         ->check(CLI::Range(1, static_cast<int>(limits::dimension_max)));
     create_command->add_option("--metric", create.metric, "Distance metric (default cosine)")
         ->check(CLI::IsMember({"cosine", "euclidean", "dot", "manhattan"}));
     create_command->add_option("--description", create.description, "Description of the collection");
-    create_command->add_option("--embedding-provider", create.embedding_provider, "Provider that embeds its texts, or none: keyword search only, or with --dimension your own vectors (default: the node's)");
+    create_command->add_option("--embedding-provider", create.embedding_provider, "Provider that embeds its texts, or none: keyword search only, or with --dimension your own vectors (default: the node's model, or none with --dimension)");
     create_command->add_option("--language", create.language, "Language of its texts (default english)");
     add_text_field_option(*create_command, "Payload key to search by words, such as title^3 with a weight; repeatable (default content)",
                           [this](const weighted_fields& fields, bool) { create.text_fields = fields; });

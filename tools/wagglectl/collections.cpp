@@ -82,7 +82,7 @@ outcome<exit_code> run_collections_create(command_context& context, const create
   std::string body;
   json_writer w(body);
   w.begin_object().member("name", options.name);
-  if (options.dimension != 0 || options.embedding_provider.empty()) w.member("dimension", options.dimension != 0 ? options.dimension : 512);
+  if (options.dimension != 0) w.member("dimension", options.dimension);
   w.member("metric", options.metric);
   if (!options.embedding_provider.empty()) w.member("embedding_provider", options.embedding_provider);
   if (const auto analysis = wanted_analysis(options.language, options.text_fields); !analysis.empty()) w.member_raw("text_analysis", analysis);

@@ -51,7 +51,7 @@ void add_field_options(CLI::App& command, import_options& options) {
   command.add_flag("--no-vector", reader.no_vector, "Take no field for the vector; the node embeds the text")
       ->excludes(vector);
   command.add_flag("--embed-missing", options.embed_missing,
-                   "Let the node embed the text of a record that lacks its vector");
+                   "Accept a record that lacks its vector; the collection's model, if any, embeds its text");
   command.add_option("--start-id", reader.start_id, "Base for the ids generated for records without one (default 1)")
       ->each([&options](const std::string&) { options.start_id_given = true; });
   command.add_option("--id-prefix", reader.id_prefix, "Put this before every id");
@@ -134,7 +134,7 @@ CLI::App* add_import_command(CLI::App& app, import_options& options) {
   c->add_option("--metric", options.metric, "Distance metric for --create (default: the source's, or cosine)")
       ->check(CLI::IsMember({"cosine", "euclidean", "dot", "manhattan"}));
   c->add_option("--embedding-provider", options.embedding_provider,
-                "Provider that embeds the texts, or none to embed nothing, for --create (default: the node's)");
+                "Provider that embeds the texts, or none to embed nothing, for --create (default: the node's model)");
   c->add_option("--language", options.language, "Language of the texts, for --create (default english)");
   c->add_option("--batch", options.batch_records, "Records per request (default 500)")
       ->check(CLI::Range(1, static_cast<int>(batch_records_max)));

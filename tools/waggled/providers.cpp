@@ -63,6 +63,8 @@ class provider_reader {
     else
       refuse(url.error().message);
     p.model = text("model");
+    if (p.embeds() && p.model.empty())
+      refuse("model is required, so that a collection never compares the vectors of two models; add the name of the endpoint's model");
     p.model_aliases = aliases();
     if (p.embeds()) p.dimension = static_cast<std::uint32_t>(number("dimension", 0, limits::dimension_max));
     if (from_["chunk_size"].present()) p.chunk_size = number("chunk_size", 0, limits::chunk_bytes_max);
@@ -185,19 +187,15 @@ class provider_reader {
 
 result<void> check_default(const config& loaded, const std::vector<embedding_provider>& list) {
   const auto& name = loaded.text("collections.defaults.embedding_provider");
-  if (name == "bm25") return {};
+  if (name.empty() || name == "none" || name == "bm25") return {};
   const auto it = std::find_if(list.begin(), list.end(), [&](const auto& p) { return p.name == name && p.embeds(); });
   if (it == list.end()) {
-    std::string known = "bm25";
+    std::string known = "none, bm25";
     for (const auto& p : list)
       if (p.embeds()) known += ", " + p.name;
     return failure(ec::validation_error, "collections.defaults.embedding_provider: '" + name +
                                              "' is not a configured provider; known: " + known);
   }
-  if (it->dimension != loaded.number("collections.defaults.dimension"))
-    return failure(ec::validation_error, "collections.defaults.dimension: must be " + std::to_string(it->dimension) +
-                                             ", the dimension of collections.defaults.embedding_provider '" + name +
-                                             "'");
   return {};
 }
 

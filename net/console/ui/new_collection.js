@@ -21,7 +21,7 @@ const WORDS_ALONE = ["none", "None: words alone"];
  */
 function providerOption({ name, default: selected }) {
   if (name !== "bm25") return h("option", { value: name, selected }, name);
-  return selected ? h("option", { value: "", selected }, "None: your own vectors, or word hashes") : h("option", { value: name }, "None: word hashes");
+  return selected ? h("option", { value: "", selected }, "None: your own vectors, or word hashes") : h("option", { value: name }, "Word hashes: no meaning");
 }
 
 /**
@@ -48,8 +48,10 @@ function modelChoice({ api, who }, dimension) {
     const stats = await unlessRefused(api.get("/stats"));
     if (!stats) return;
     providers = stats.providers;
-    fill(control, [...providers.map(providerOption), h("option", { value: WORDS_ALONE[0] }, WORDS_ALONE[1])]);
-    if (providers.every(({ name }) => name === "bm25")) hint.append(" This node has none: see embedding.providers_file.");
+    const models = providers.filter(({ name }) => name !== "bm25");
+    const none = h("option", { value: WORDS_ALONE[0], selected: !providers.some((one) => one.default) }, WORDS_ALONE[1]);
+    fill(control, [...models.map(providerOption), none, ...providers.filter(({ name }) => name === "bm25").map(providerOption)]);
+    if (models.length === 0) hint.append(" This node has none: see embedding.providers_file.");
     showDimension();
   }
   if (who.may("R", "get_database_stats")) load().catch((error) => fill(hint, `The models could not be listed: ${error.message}`));

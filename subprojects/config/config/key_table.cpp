@@ -231,7 +231,7 @@ constexpr std::array table{
              .max = limits::dimension_max},
     key_spec{.path = "collections.defaults.metric", .kind = choice, .fallback = "cosine",
              .choices = "cosine|euclidean|euclid|l2|dot|dot_product|dotproduct"},
-    key_spec{.path = "collections.defaults.embedding_provider", .fallback = "bm25"},
+    key_spec{.path = "collections.defaults.embedding_provider"},
     key_spec{.path = "collections.defaults.quantization", .kind = choice, .fallback = "none",
              .choices = "none|sq8|pq|binary"},
     key_spec{.path = "embedding.providers_file"},

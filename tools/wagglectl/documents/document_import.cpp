@@ -175,13 +175,16 @@ class document_import {
             (options_.create ? " is new, with the metric " + metric : " does not exist; add --create");
     if (!unreachable_.empty()) state = in_quotes(options_.collection) + " was not checked: " + unreachable_;
     report_.summary.embeds_texts = options_.embedding_provider != no_provider;
+    if (report_.dry_run && options_.embedding_provider.empty() && unreachable_.empty())
+      report_.summary.embeds_texts = !target_collection(client(), options_.collection).default_model().empty();
     if (report_.dry_run) return {};
     if (!options_.create) return no_such_collection(options_.collection);
     new_collection wanted{options_.reader.dimension, metric, options_.embedding_provider, options_.language};
     wanted.text_fields = options_.reader.text_fields;
     const auto made = target_collection(client(), options_.collection).create(wanted, std::nullopt, report_.warnings);
     if (!made) return made.error();
-    if (made->hashes_words && options_.embedding_provider.empty())
+    report_.summary.embeds_texts = made->embeds_texts;
+    if (!made->has_model() && options_.embedding_provider.empty())
       report_.summary.layout.notes.emplace_back(found_by_words);
     return {};
   }

@@ -9,8 +9,8 @@
 namespace waggle::ctl {
 
 inline constexpr std::string_view found_by_words =
-    "these texts will be found by their words, and get word hashes for vectors; --embedding-provider none stores no "
-    "vectors, and `wagglectl collections reembed` adds a model to search by meaning";
+    "these texts will be found by their words, because the collection has no model; "
+    "`wagglectl collections reembed` adds one to search by meaning";
 
 std::string describe_collection(const std::string& name, const collection_facts& facts);
 command_failure no_such_collection(const std::string& name);

@@ -96,10 +96,14 @@ outcome<void> importer::adapt_to_collection() {
   if (collection_) reader.collection_vectors = collection_->named_vectors;
   // Without --create, an export joins points that release 0.1.0 may have imported with strings for ids.
   reader.integer_ids = (sources_.exported && options_.create) || (collection_ && collection_->has_named_vectors);
-  summary_.embeds_texts = reader.embeds_texts = collection_ ? collection_->embeds_texts : options_.embedding_provider != no_provider;
+  const bool names_none = options_.embedding_provider == no_provider;
+  reader.embeds_texts = collection_ ? collection_->embeds_texts : !names_none;
+  if (!collection_ && options_.embedding_provider.empty() && !sources_.exported && unreachable_.empty())
+    reader.embeds_texts = !target_collection(http_client(where_, client_), options_.collection).default_model().empty();
+  summary_.embeds_texts = reader.embeds_texts;
   // Only a collection that was set up with a model can be expected to embed texts as the other vectors were, and only
-  // one that was set up with none to do without.
-  reader.reject_missing_vectors = !options_.embed_missing && (collection_ ? collection_->hashes_words : reader.embeds_texts);
+  // one whose vector is optional to do without.
+  reader.reject_missing_vectors = !options_.embed_missing && !names_none && (!collection_ || collection_->hashes_words || (!collection_->embeds_texts && !collection_->optional_vector));
   if (!collection_) {
     if (sources_.exported && (reader.dimension == 0 || sources_.exported->has_named_vectors))
       reader.dimension = sources_.exported->dimension;
@@ -169,7 +173,8 @@ outcome<void> importer::plan_collection(const std::deque<source_event>& first, b
                            "omit --embedding-provider, or add --no-vector to embed the texts instead");
   if (!made) return made.error();
   collection_ = std::move(*made);
-  if (collection_->hashes_words && summary_.dimension == 0 && summary_.layout.named_vectors.empty() && !exported && options_.embedding_provider.empty())
+  summary_.embeds_texts = collection_->embeds_texts;
+  if (!collection_->has_model() && summary_.dimension == 0 && summary_.layout.named_vectors.empty() && !exported && options_.embedding_provider.empty())
     summary_.layout.notes.emplace_back(found_by_words);
   return {};
 }

@@ -49,7 +49,8 @@ collection_facts facts_of(const json_value& collection) {
           named_vectors_of(collection["named_vectors"]),
           source != "client" && source != "none",
           analysis.is_object() ? analysis.to_text() : "{}",
-          fields_of_analysis(analysis)};
+          fields_of_analysis(analysis),
+          collection["optional_vector"].is_bool() && collection["optional_vector"].as_bool()};
 }
 
 /// What an earlier release answers to a setting that it lacks, or a node whose upgrade is not finalized.
@@ -159,8 +160,8 @@ outcome<collection_facts> target_collection::declare(const new_collection& wante
   if (!provider.empty()) writer.member("embedding_provider", provider);
   if (exported && provider == exported->embedding_provider && !exported->vector_source.empty())
     writer.member("vector_source", exported->vector_source);
-  else if (wanted.has_own_vectors && !exported && provider.empty() && !has_default_model())
-    writer.member("vector_source", "client");
+  else if (exported && provider == "bm25" && wanted.embedding_provider.empty())
+    writer.member("vector_source", "automatic");  // to name bm25 alone is to choose word hashes
   const auto analysis = wanted_analysis(wanted.language, wanted.text_fields, exported ? exported->text_analysis : "");
   if (!analysis.empty()) writer.member_raw("text_analysis", analysis);
   if (exported) body += exported->members;
@@ -169,28 +170,19 @@ outcome<collection_facts> target_collection::declare(const new_collection& wante
   return facts_of(*made);
 }
 
-bool target_collection::has_default_model() {
+std::string target_collection::default_model() {
   const auto stats = api_.get("/stats");
-  if (!stats || !(*stats)["providers"].is_array()) return false;
+  if (!stats || !(*stats)["providers"].is_array()) return {};
   for (const auto element : (*stats)["providers"].as_array())
     if (const json_value provider(element); provider["default"].is_bool() && provider["default"].as_bool())
-      return text_of(provider["name"]) != "bm25";
-  return false;
+      if (const auto name = text_of(provider["name"]); name != "bm25") return std::string(name);
+  return {};
 }
 
 outcome<collection_facts> target_collection::create_as_exported(const new_collection& wanted,
                                                                 const exported_collection& exported,
                                                                 std::vector<std::string>& notes) {
   const auto& provider = exported.embedding_provider;
-  // Every collection without a model shows bm25, but to name it is to choose word hashes.
-  if (provider == "bm25" && exported.vector_source.empty()) {
-    auto made = declare(wanted, exported, exported.dimension != 0 && has_default_model() ? no_provider : "");
-    if (!made && is_refusal(made.error())) return declare(wanted, exported, provider);
-    if (made && !made->hashes_words)
-      notes.push_back("the collection gets the embedding provider " + in_quotes(made->embedding_provider) +
-                      "; if the export's vectors are word hashes, create it with --embedding-provider bm25");
-    return made;
-  }
   auto made = declare(wanted, exported, provider);
   if (made || provider.empty() || made.error().code != exit_code::failed) return made;
   notes.push_back("the collection gets the node's default embedding provider, not " + in_quotes(provider) + ": " +
@@ -202,11 +194,14 @@ outcome<collection_facts> target_collection::create(const new_collection& wanted
                                                     const std::optional<exported_collection>& exported,
                                                     std::vector<std::string>& notes) {
   if (exported && wanted.embedding_provider.empty()) return create_as_exported(wanted, *exported, notes);
-  auto made = declare(wanted, exported, wanted.embedding_provider);
+  // Beside a dimension, the node chooses no model by itself.
+  const auto provider =
+      wanted.embeds_missing && wanted.embedding_provider.empty() ? default_model() : wanted.embedding_provider;
+  auto made = declare(wanted, exported, provider);
   if (made || !wanted.guesses_text_fields || !is_refusal(made.error())) return made;
   new_collection without_fields = wanted;
   without_fields.text_fields.clear();
-  return declare(without_fields, exported, wanted.embedding_provider);
+  return declare(without_fields, exported, provider);
 }
 
 id_overlap target_collection::compare(const std::deque<source_event>& first, bool by_direction) {

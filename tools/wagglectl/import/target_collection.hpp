@@ -28,6 +28,7 @@ struct collection_facts {
   bool embeds_texts = true;   ///< else they are stored without a vector
   std::string text_analysis;  ///< JSON
   weighted_fields text_fields;
+  bool optional_vector = false;  ///< its points may lack the default vector
 
   bool has_model() const { return embeds_texts && !hashes_words; }
 };
@@ -39,7 +40,7 @@ struct new_collection {
   std::vector<named_vector_layout> named_vectors;  ///< they get the metric too
   weighted_fields text_fields;
   bool guesses_text_fields = false;  ///< a node that refuses them creates it without
-  bool has_own_vectors = false;      ///< said if texts without one may arrive first
+  bool embeds_missing = false;       ///< the source has vectors, and the node is to embed the texts that lack one
 };
 
 /// The JSON of the `text_analysis` with which to create a collection, or "". `exported` is that of an export, or "".
@@ -68,6 +69,8 @@ class target_collection {
   /// An export declares the rest. `notes` gets what could not be as declared.
   outcome<collection_facts> create(const new_collection& wanted, const std::optional<exported_collection>& exported,
                                    std::vector<std::string>& notes);
+  /// The provider that a new collection of texts gets, if that is a model; else "".
+  std::string default_model();
   id_overlap compare(const std::deque<source_event>& first, bool by_direction);
   /// The same in one request, for records with generated ids.
   id_overlap compare_batch(const std::vector<import_record>& records, bool by_direction);
@@ -77,7 +80,6 @@ class target_collection {
                                     std::string_view provider);
   outcome<collection_facts> create_as_exported(const new_collection& wanted, const exported_collection& exported,
                                                std::vector<std::string>& notes);
-  bool has_default_model();
 
   node_api api_;
   std::string name_;

@@ -45,21 +45,21 @@ def _open(source: TableSource, notify: Callable[[str], None], files: ExitStack) 
 
 
 def _refuse_foreign_vectors(collection: str, notify: Callable[[str], None]) -> Plan[None]:
-    """Word hashes among the vectors of a user's model would be found by its queries, and mean nothing."""
+    """Where each point has a vector of the user's, a table without one has most likely lost its column."""
     try:
         found = yield from operations.get_collection(collection)
     except NotFoundError:
         notify(
-            "The new collection gets the node's default embedding provider, which usually matches words only. "
-            "To search by meaning, first create it with an embedding_provider"
+            "The new collection gets the node's default embedding model. On a node without one, it matches words only"
         )
         return
-    if found["embedding_provider"] != _WORD_HASHES:
+    has_hashes = found["embedding_provider"] == _WORD_HASHES
+    if not has_hashes and (found["embedding_provider"] != "none" or found.get("optional_vector")):
         return
     for point in (yield from operations.page(collection, limit=1, include_vectors=True)).points:
         if point.vector is None:
             return
-        if (text := point.payload.get("content")) and isinstance(text, str):
+        if has_hashes and (text := point.payload.get("content")) and isinstance(text, str):
             request = {"text": text, "model": _WORD_HASHES, "dimension": len(point.vector)}
             hashes = (yield Call("POST", "/embed", encode(request))).json()["embedding"]
             if np.allclose(hashes, point.vector, atol=1e-3):

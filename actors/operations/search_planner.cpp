@@ -62,7 +62,7 @@ class search_planner {
 
   result<void> check_model() const {
     const auto& model = request_.model;
-    if (!model || *model == config_.embedding_provider) return {};
+    if (!model || *model == config_.embedding_provider || (*model == "bm25" && !has_model())) return {};
     if (!model->empty() && *model == schema().embedding_model()) return {};
     return failure(ec::unsupported_model, "This collection uses the embedding provider '" + config_.embedding_provider +
                                               "'; omit `model`, or name that provider");

@@ -98,7 +98,7 @@ constinit const route_group<handler_context> data_routes = {
     {"POST", "/batch_update", needs::write, "batch_update", batch_update, "Update many points",
      R"({"collection":"docs","updates":[{"id":"v1","payload":{"kind":"e"}}]})"},
     {"POST", "/batch_delete", needs::erase, "batch_delete", batch_delete, "Delete many points", R"({"collection":"docs","ids":["v1","v2"]})"},
-    {"POST", "/embed", needs::read, "embed_text", embed_text, "Embed a text", R"({"text":"waggle dance"})"},
+    {"POST", "/embed", needs::read, "embed_text", embed_text, "Embed a text", R"({"text":"waggle dance","model":"bm25"})"},
     // search
     {"POST", "/collections/{name}/query", needs::read, "search", query_collection,
      "Search by text, by vector or by both; rerank, diversify and group", R"({"vector":[0.1,0.2,0.3,0.4],"limit":5})"},

@@ -122,8 +122,7 @@ def test_an_upsert_of_texts_needs_the_function_for_texts(tenants, owner):
         client = tenants.key_client(owner, permissions=["READ_WRITE"], allowed_functions=functions)
         return client.post(f"/collections/{collection}/points", {"points": [point]}).status
 
-    dimension = len(owner.ok("POST", "/embed", {"text": "bee"})["embedding"])
-    # Without a model, a collection takes either bare texts or the client's vectors.
+    dimension = len(owner.ok("POST", "/embed", {"text": "bee", "model": "bm25"})["embedding"])
     for name in ("notes", "embedded"):
         owner.ok("POST", "/collections", {"name": name, "dimension": dimension})
     assert upsert(["insert_vectors"], "notes", {"text": "bee"}) == 403

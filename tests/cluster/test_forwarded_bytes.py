@@ -10,7 +10,7 @@ from test_tenants_together import FAST
 
 
 def embed_body(mib, **more):
-    return json.dumps({"text": "bee", **more}).ljust(mib << 20)
+    return json.dumps({"text": "bee", "model": "bm25", **more}).ljust(mib << 20)
 
 
 def test_forwarded_bodies_have_a_share(company, tmp_path):

@@ -116,10 +116,10 @@ def test_a_certificate_that_nobody_signed(make_client, tmp_path):
         assert endpoint.calls == [], "nothing, above all no key, was said to it"
 
 
-def test_no_key_and_no_model(make_client, endpoint):
-    client = make_client(endpoint.url, api_key_file=None, model=None)
+def test_no_key(make_client, endpoint):
+    client = make_client(endpoint.url, api_key_file=None)
     client.ok("POST", "/insert", {"collection": "docs", "text": "bees"})
-    assert endpoint.calls[0]["headers"]["Authorization"] is None and "model" not in endpoint.calls[0]["body"]
+    assert endpoint.calls[0]["headers"]["Authorization"] is None
 
 
 def test_chunks(make_client, endpoint):
@@ -316,15 +316,14 @@ def test_stop_while_a_call_hangs(make_client, endpoint):
 
 
 def test_as_the_default_provider(make_client, endpoint):
-    client = make_client(endpoint.url, {"collections.defaults.embedding_provider": "small",
-                                        "collections.defaults.dimension": DIMENSION})
+    client = make_client(endpoint.url, {"collections.defaults.embedding_provider": "small"})
     client.ok("POST", "/insert", {"collection": "new", "id": "a", "text": "bees"})
     assert client.ok("GET", "/collections/new")["embedding_provider"] == "small"
     assert client.ok("GET", "/collections/new/vectors/a")["vector"] == embedding("bees")
     assert client.ok("POST", "/embed", {"text": "wax"})["model"] == "small"
     assert client.ok("GET", "/stats")["default_provider"] == "small"
-    refused = client.post("/collections/other/vectors", {"vectors": [{"vector": [1, 2]}]})
-    assert refused.code == "INVALID_DIMENSION", refused
+    own = client.ok("POST", "/collections/other/vectors", {"vectors": [{"vector": [1, 2]}]})
+    assert own["created_collection"]["embedding_provider"] == "none"
     # A text that can't be embedded makes no collection either.
     endpoint.mode = "status 500"
     check_failed(client.post("/insert", {"collection": "unmade", "text": "x"}), FAULTS["status 500"])
@@ -414,10 +413,8 @@ def test_wrong_json(tmp_path, text):
 def test_the_default_names_a_known_provider(tmp_path):
     file = providers_file(tmp_path, "http://127.0.0.1:1/")
     asked = {"embedding__providers_file": file, "collections__defaults__embedding_provider": "small"}
-    good = check_config(tmp_path, collections__defaults__dimension=DIMENSION, **asked)
+    good = check_config(tmp_path, **asked)
     assert good.returncode == 0 and KEY not in good.stdout, good
-    wrong = check_config(tmp_path, **asked)
-    assert wrong.returncode == 78 and f"collections.defaults.dimension: must be {DIMENSION}" in wrong.stderr
     asked["collections__defaults__embedding_provider"] = "larg"
     unknown = check_config(tmp_path, **asked)
-    assert unknown.returncode == 78 and "'larg' is not a configured provider; known: bm25, small" in unknown.stderr
+    assert unknown.returncode == 78 and "'larg' is not a configured provider; known: none, bm25, small" in unknown.stderr

@@ -80,10 +80,10 @@ def test_a_missing_vector_is_not_made_up(importer, gap):
     assert "rejected 1: it has no vector, but other records have" in importer.load("r.jsonl", records, code=1)
     importer.holds_the_insects()
     assert "line 1: without a vector of its own" in importer.run("r.jsonl", "--embed-missing")
-    assert importer.payloads()["gap"] == {"content": "no vector", "word_hashes": True}
+    assert importer.payloads()["gap"] == {"content": "no vector"}
 
 
-def test_word_hashes_that_arrive_first_do_not_rank(importer):
+def test_texts_that_arrive_first_do_not_rank(importer):
     gaps = [{"id": f"0{n}", "text": f"gap {n}"} for n in range(9)]
     words = ("--embed-missing", "--batch", "1", "--connections", "1", "--dimension", "3")
     importer.load("r.jsonl", jsonl(*gaps, *insects("embedding")), *words)

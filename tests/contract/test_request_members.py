@@ -193,7 +193,9 @@ def test_a_search_within_a_file(single, name):
 
 
 def test_embed_takes_a_dimension(single):
-    vector = single.client.ok("POST", "/embed", {"text": "wax comb", "dimensions": 8, "normalize": True})["embedding"]
+    vector = single.client.ok(
+        "POST", "/embed", {"text": "wax comb", "model": "bm25", "dimensions": 8, "normalize": True}
+    )["embedding"]
     assert len(vector) == 8 and sum(x * x for x in vector) == pytest.approx(1)
 
 

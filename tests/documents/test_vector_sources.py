@@ -10,6 +10,8 @@ from embedding_server import embedding
 from model_server import providers_setting
 from scripted_http import eventually
 
+# As releases before 0.4.0 created a collection by default.
+AUTOMATIC = {"embedding_provider": "bm25", "vector_source": "automatic"}
 OWN = [
     {"id": "a", "vector": [1, 0, 0, 0], "payload": {"content": "refund policy"}},
     {"id": "b", "vector": [0, 1, 0, 0], "payload": {"content": "office hours"}},
@@ -32,7 +34,7 @@ def vector_of(client, name, id_):
     return client.ok("GET", f"/collections/{name}/vectors/{id_}").get("vector") or None
 
 
-@pytest.mark.parametrize("settings", [{}, {"embedding_provider": "none"}])
+@pytest.mark.parametrize("settings", [AUTOMATIC, {}, {"embedding_provider": "none"}])
 def test_word_hashes_stay_away_from_own_vectors(node, settings):
     client = node.client()
     create(client, "own", OWN, dimension=4, **settings)
@@ -49,12 +51,12 @@ def test_word_hashes_stay_away_from_own_vectors(node, settings):
     assert [sorted(hit["id"] for hit in one["points"]) for one in batch] == [["a", "b"]] * 2
     assert client.ok("GET", "/collections/own")["vector_source"] == "client"
     text_alone = client.post("/collections/own/points", {"points": [{"text": "slippers"}]})
-    assert text_alone.status == (200 if settings else 400)
+    assert text_alone.status == (400 if settings == AUTOMATIC else 200)
 
 
 def test_the_mark_of_word_hashes_follows_the_vector(node):
     client = node.client()
-    create(client, "own", OWN[:1], dimension=4)
+    create(client, "own", OWN[:1], dimension=4, **AUTOMATIC)
     for id_ in ("updated", "upserted", "edited"):
         client.ok("POST", "/insert", {"collection": "own", "id": id_, "text": "sandals"})
     client.ok("PUT", "/collections/own/vectors/updated", {"vector": [1, 2, 3, 4]})
@@ -67,7 +69,7 @@ def test_the_mark_of_word_hashes_follows_the_vector(node):
 
 def test_the_mark_follows_the_vector_on_qdrants_routes(node):
     client, path = node.client(), "/qdrant/collections/own/points"
-    create(client, "own", OWN[:1], dimension=4)
+    create(client, "own", OWN[:1], dimension=4, **AUTOMATIC)
     for id_ in ("updated", "overwritten", "cleared"):
         client.ok("POST", "/insert", {"collection": "own", "id": id_, "text": "sandals"})
     client.ok("PUT", f"{path}/vectors", {"points": [{"id": "updated", "vector": [1, 2, 3, 4]}]})
@@ -76,11 +78,11 @@ def test_the_mark_follows_the_vector_on_qdrants_routes(node):
     assert sorted(ids(client, "own", vector=[1, 1, 1, 1])) == ["a", "updated"]
 
 
-@pytest.mark.parametrize("settings", [{}, {"embedding_provider": "bm25"}])
+@pytest.mark.parametrize("settings", [AUTOMATIC, {"embedding_provider": "bm25"}])
 def test_word_hashes_follow_their_text(node, settings):
     client = node.client()
     create(client, "words", [{"id": "a", "text": "bees dance"}], dimension=64, **settings)
-    create(client, "oracle", [{"id": text, "text": text} for text in ("wax", "honey")], dimension=64)
+    create(client, "oracle", [{"id": text, "text": text} for text in ("wax", "honey")], dimension=64, **AUTOMATIC)
     client.ok("PUT", "/collections/words/vectors/a", {"text": "wax"})
     assert vector_of(client, "words", "a") == vector_of(client, "oracle", "wax")
     client.ok("PUT", "/collections/words/vectors/a", {"payload": {"content": "honey"}})
@@ -88,7 +90,7 @@ def test_word_hashes_follow_their_text(node, settings):
 
 
 def test_documents_under_headings_do_not_pass_for_own_vectors(node):
-    docs = Library(node.client()).create(embedding_provider=None, dimension=64)
+    docs = Library(node.client()).create(dimension=64, **AUTOMATIC)
     docs.put("a", "---\ntitle: x\n---\n# Hives\n\n## Winter\n\nBees cluster.")
     docs.put("b", "# Wax\n\nIt melts.")
     docs.client.ok("POST", "/insert", {"collection": "docs", "id": "c", "text": "honey"})
@@ -136,7 +138,7 @@ def test_points_are_copied_only_among_comparable_vectors(make_node, model, tmp_p
     client = make_node(providers_setting(tmp_path, *providers)).start().client()
     for name in ("small", "twin", "other"):
         create(client, name, [{"id": name, "text": "bees"}], embedding_provider=name)
-    create(client, "hashes", [{"id": "hashes", "text": "bees"}], dimension=64)
+    create(client, "hashes", [{"id": "hashes", "text": "bees"}], dimension=64, embedding_provider="bm25")
     create(client, "own", [{"id": "own", "vector": embedding("bees")}], dimension=64)
     refused = [("small", "other"), ("small", "hashes"), ("hashes", "small"), ("hashes", "own")]
     for source, target in [*refused, ("small", "twin"), ("small", "own"), ("own", "other")]:

@@ -48,8 +48,22 @@ def test_collections_without_a_model(files):
         wagglectl(files.node.port, "collections", "create", name, *NONE, *more)
         shown = wagglectl(files.node.port, "collections", "show", name)
         assert ["vector_source", source] in map(str.split, shown.splitlines())
-    assert "--embedding-provider none" in files.load("r.jsonl", TEXTS)
-    assert source_of(files) == ("automatic", 512)
+
+
+def test_texts_get_the_nodes_model(files):
+    wagglectl(files.node.port, "collections", "create", "made")
+    assert files.client.ok("GET", "/collections/made")["embedding_provider"] == "small"
+    assert "the node embeds the text" in files.load("r.jsonl", TEXTS)
+    assert files.vectors() == {"a": embedding("Ants dig."), "b": embedding("Bees dance.")}
+
+
+@pytest.mark.parametrize("name, content", [("r.jsonl", TEXTS), ("notes/b.md", "Bees dance.")])
+def test_texts_get_no_vectors_on_a_node_without_a_model(make_node, tmp_path, name, content):
+    files = Importer(make_node().start(), tmp_path)
+    files.write(name, content)
+    said = files.run(name.partition("/")[0])
+    assert "the collection has no model" in said and "embeds the text" not in said
+    assert list(map(len, files.vectors().values())) in ([0], [0, 0])
 
 
 @pytest.mark.parametrize("name, content, hit", [("r.jsonl", TEXTS, "b"), ("notes/b.md", "Bees dance.", "notes/b.md")])
@@ -89,8 +103,8 @@ def test_bm25_in_a_manifest_does_not_choose_word_hashes(files, declared, source)
 def test_an_export_without_a_model_does_not_get_the_nodes_default(make_node, providers, tmp_path):
     defaults = {"collections.defaults.embedding_provider": "small", "collections.defaults.dimension": 64}
     files = Importer(make_node(providers() | defaults).start(), tmp_path)
-    assert "provider 'none'" in files.run(write_export(files))
-    assert source_of(files) == ("client", 2)
+    files.run(write_export(files))
+    assert source_of(files) == ("automatic", 2)
 
 
 def test_a_collection_is_embedded_anew_and_loses_its_vectors_only_when_confirmed(files, model):

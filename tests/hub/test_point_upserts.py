@@ -120,8 +120,9 @@ def test_word_hashes_do_not_join_the_clients_vectors(client):
         return client.post(f"/collections/{name}/points", {"points": points})
 
     own, text = {"id": "a", "vector": [1, 2, 3], "text": "bee"}, {"id": "b", "text": "forgot vector"}
+    for name in ("own", "words"):
+        client.ok("POST", "/collections", {"name": name, "dimension": 3, "vector_source": "automatic"})
     assert "(point at index 1)" in upsert("own", own, text).json()["message"]
-    assert client.get("/collections/own").status == 404
     assert upsert("own", own).status == 200
     assert upsert("own", text).json()["details"]["field"] == "vector"
     assert list(stored(client, "own")) == ["a"]

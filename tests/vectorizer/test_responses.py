@@ -131,16 +131,17 @@ def test_a_search_by_file_returns_that_file(client):
     assert ids(client.ok("POST", "/collections/notes/search/file", {"file_path": "b.md"})) == ["bees"]
 
 
-def test_the_semantic_threshold_is_a_similarity_of_embeddings(client):
+def test_without_a_model_the_semantic_threshold_is_a_share_of_the_best_score(client):
     def search(prefix="/vectorizer", **options):
         return client.ok("POST", f"{prefix}/semantic_search", {"collection": "notes", "query": "bees honey", **options})
 
     (hit,) = search(similarity_threshold=0.5)["results"]
-    assert (hit["id"], hit["score"]) == ("bees", pytest.approx(2 / 6**0.5))  # two of three words
+    assert (hit["id"], hit["score"]) == ("bees", 1)
     assert ids(search()) == ["bees"]
     assert ids(search(similarity_threshold=0.2)) == ["bees", "bears"]
     assert ids(search(similarity_threshold=0.2, max_results=1)) == ["bees"]
-    assert ids(search(similarity_threshold=0.9)) == ids(search(query="?!")) == []
+    assert ids(search(query="hives")) == ["bears"]
+    assert ids(search(query="wasps")) == ids(search(query="?!")) == []
     assert ids(search("", similarity_threshold=0.5)) == []  # the native score is BM25's
 
 

@@ -140,7 +140,7 @@ def wordnet() -> None:
     with contextlib.ExitStack() as stack:
         root = stack.enter_context(harness.data_directory())
         embedder, settings = None, []
-        collections: dict[str, dict[str, Any]] = {"words": {}} if "words" in modes else {}
+        collections: dict[str, dict[str, Any]] = {"words": {"embedding_provider": "none"}} if "words" in modes else {}
         if set(modes) != {"words"}:
             embedder = stack.enter_context(running_embedder(MODEL, RERANKER if "reranked" in modes else None))
             dimension = embedder.vectors(task.queries[:1]).shape[1]

@@ -16,12 +16,19 @@ const LANGUAGES = `arabic armenian basque catalan danish dutch english finnish f
 const WORDS_ALONE = ["none", "None: words alone"];
 
 /**
- * Naming bm25 would choose word hashes, so as the default it goes unnamed.
- * @param {Api.Provider} provider
+ * The models, with the node's default selected. A default that is no model goes unnamed, and so keeps its dimension.
+ * @param {Api.Provider[]} providers
  */
-function providerOption({ name, default: selected }) {
-  if (name !== "bm25") return h("option", { value: name, selected }, name);
-  return selected ? h("option", { value: "", selected }, "None: your own vectors, or word hashes") : h("option", { value: name }, "Word hashes: no meaning");
+function providerOptions(providers) {
+  const models = providers.filter(({ name }) => name !== "bm25");
+  const hashesByDefault = providers.some((one) => one.default && one.name === "bm25");
+  const unnamed = h("option", { value: "", selected: true }, `None: your own vectors, or ${hashesByDefault ? "word hashes" : "words"}`);
+  return [
+    ...models.map(({ name, default: selected }) => h("option", { value: name, selected }, name)),
+    ...(models.some((one) => one.default) ? [] : [unnamed]),
+    h("option", { value: WORDS_ALONE[0] }, WORDS_ALONE[1]),
+    ...(hashesByDefault ? [] : [h("option", { value: "bm25" }, "None: word hashes")]),
+  ];
 }
 
 /**
@@ -38,7 +45,7 @@ function modelChoice({ api, who }, dimension) {
   const showDimension = () => {
     dimension.disabled = hasModel();
     if (hasModel()) dimension.value = "";
-    const provider = providers.find((one) => (control.value ? one.name === control.value : one.default));
+    const provider = providers.find((one) => one.name === (control.value || "bm25"));
     dimension.placeholder = control.value === "none" ? "No vectors" : String(provider?.dimension ?? "");
   };
   control.addEventListener("change", showDimension);
@@ -48,10 +55,8 @@ function modelChoice({ api, who }, dimension) {
     const stats = await unlessRefused(api.get("/stats"));
     if (!stats) return;
     providers = stats.providers;
-    const models = providers.filter(({ name }) => name !== "bm25");
-    const none = h("option", { value: WORDS_ALONE[0], selected: !providers.some((one) => one.default) }, WORDS_ALONE[1]);
-    fill(control, [...models.map(providerOption), none, ...providers.filter(({ name }) => name === "bm25").map(providerOption)]);
-    if (models.length === 0) hint.append(" This node has none: see embedding.providers_file.");
+    fill(control, providerOptions(providers));
+    if (providers.every(({ name }) => name === "bm25")) hint.append(" This node has none: see embedding.providers_file.");
     showDimension();
   }
   if (who.may("R", "get_database_stats")) load().catch((error) => fill(hint, `The models could not be listed: ${error.message}`));

@@ -138,10 +138,10 @@ export async function wordsAlone(ui) {
   await ui.open();
   await ui.click("New collection");
   await ui.showsText(/This node has none/);
-  await ui.fill("Name", "automatic");
+  await ui.fill("Name", "unnamed");
   await ui.submit("Create");
   await ui.follow("Settings");
-  await ui.showsText(/Vectors from You, or else word hashes/);
+  await ui.showsText(/Embedding provider none Vectors from You/);
 
   await ui.open();
   await ui.click("New collection");

@@ -113,6 +113,14 @@ database::database(node_services& node, const directory_handle& directory, tenan
 
 bool database::all_speak(std::uint32_t version) const { return node_.all_speak(version); }
 
+result<void> database::check_replicas(const call_context& scope, std::string_view field, std::size_t asked) const {
+  if (asked <= 1) return {};
+  const auto replicas = node_.replicas_of(scope.who().tenant());
+  if (asked <= replicas) return {};
+  return failure::validation(field, "must be at most " + std::to_string(replicas) +
+                                        ", the number of replicas; for more, add nodes and raise cluster.replication_factor");
+}
+
 template <class Reply, class Request>
 database::reply<Reply> database::ask_tenant(call_context& scope, Request request, int deadline_ms) {
   auto to = co_await find_tenant_actor(rt_, *directory_, scope);

@@ -49,6 +49,8 @@ class database {
   runtime& rt() const { return rt_; }
   const embedder& providers() const { return embeddings_; }
   bool all_speak(std::uint32_t version) const;
+  /// Refuses a setting, named `field`, that asks for more replicas than the tenant's data has.
+  result<void> check_replicas(const call_context& scope, std::string_view field, std::size_t asked) const;
   /// Whether the entries of large work are to be small, because other tenants would wait for them.
   bool bounds_entries() const;
   std::size_t writes_in_flight() const { return pressure_->in_flight(); }

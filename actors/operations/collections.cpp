@@ -55,7 +55,10 @@ reply<write_outcome> create_collection(context& c, wanted_collection& wanted) {
   if (config.has_new_vector_kinds())
     if (auto may = all_know_newest_operations(c, peer_wire::named_vectors_since); !may) co_return may.error();
   if (wanted.strict_replication)
-    if (auto fits = rest::check_replication_factor(config.replication_factor, c.config); !fits) co_return fits.error();
+    if (auto fits = c.db.check_replicas(c.scope, "replication_factor", config.replication_factor); !fits)
+      co_return fits.error();
+  if (auto fits = c.db.check_replicas(c.scope, "write_consistency_factor", config.write_consistency_factor); !fits)
+    co_return fits.error();
   if (auto added = add_creation_notes(c, config, wanted.notes); !added) co_return added.error();
   auto notes = wanted.notes.text();
   if (!notes) co_return notes.error();

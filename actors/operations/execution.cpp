@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/operations/empty_results.hpp"
 #include "actors/operations/hidden_members.hpp"
 #include "actors/operations/lost_vectors.hpp"
 #include "actors/operations/marked_hashes.hpp"
@@ -9,6 +10,7 @@
 #include "actors/operations/retriever.hpp"
 #include "actors/operations/vector_source.hpp"
 #include "actors/operations/write_support.hpp"
+#include "storage/schema/collection_schema.hpp"
 
 namespace waggle::ops {
 namespace {
@@ -36,7 +38,11 @@ result<void> find_and_deliver(call_context& scope, const collection_reader& read
     return usable;
   const memory_request reserve = [&scope](std::size_t bytes) { return scope.reserve_answer(bytes); };
   auto found = find_points(views, plan, reserve);
-  return found ? deliver(scope, plan, *found, sink) : found.error();
+  if (!found) return found.error();
+  if (found->size() == 0 && plan.dialect == query_dialect::native)
+    if (auto searchable = check_texts_exist(views, plan.root, reader.record().schema()->analysis()); !searchable)
+      return searchable;
+  return deliver(scope, plan, *found, sink);
 }
 
 reply<void> find_in_job(context& c, const collection_reader& reader, const query_request& plan,

@@ -287,8 +287,11 @@ class group_search {
     const auto root = parser_.parse(point.row.payload);
     if (!root) return;
     const auto add = [this](const json_value& value) {
-      const bool is_other_scalar = value.is_bool() || value.is_number();
-      if (value.is_string() || value.is_integer() || (is_other_scalar && groups_any_scalar()))
+      const bool is_other_scalar =
+          (value.is_bool() || (value.is_number() && !value.is_integer())) && groups_any_scalar();
+      if (is_other_scalar && value.is_number() && is_whole_number(value.as_double()))
+        values_.push_back(std::to_string(static_cast<std::int64_t>(value.as_double())));
+      else if (value.is_string() || value.is_integer() || is_other_scalar)
         values_.push_back(value.to_text());
     };
     wanted_.key.any(*root, [&](const json_value& value) {

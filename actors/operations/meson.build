@@ -5,7 +5,7 @@ query_lib = static_library('waggle_query',
     'distance_matrix.cpp', 'example_scores.cpp', 'formula.cpp', 'ordering.cpp',
     'payload_parts.cpp', 'query_run.cpp', 'shard_questions.cpp', 'text_chunks.cpp', 'write_request.cpp']),
   custom_target(kwargs: core_unit, output: 'query_plans.unity.cpp', input: [
-    'diversity.cpp', 'example_search.cpp', 'fusion.cpp', 'fusion_step.cpp', 'group_search.cpp', 'query_stages.cpp',
+    'diversity.cpp', 'empty_results.cpp', 'example_search.cpp', 'fusion.cpp', 'fusion_step.cpp', 'group_search.cpp', 'query_stages.cpp',
     'hashed_texts.cpp', 'retriever.cpp']),
   include_directories: root_inc, dependencies: query_deps)
 query_dep = declare_dependency(link_with: query_lib, dependencies: query_deps)

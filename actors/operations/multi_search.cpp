@@ -3,7 +3,9 @@
 #include <set>
 
 #include "actors/operations/diversity.hpp"
+#include "actors/operations/empty_results.hpp"
 #include "actors/operations/searches.hpp"
+#include "storage/payload/predicate.hpp"
 #include "storage/text/analyzer.hpp"
 #include "storage/text/phrases.hpp"
 
@@ -37,6 +39,10 @@ collection_hits diversified(const collection_hits& pool, double lambda, std::siz
   return hits;
 }
 
+bool is_equal_json(const json_value& a, const json_value& b) {
+  return a.is_number() && b.is_number() ? exact_number(a) == exact_number(b) : a.to_text() == b.to_text();
+}
+
 collection_hits boosted(collection_hits hits, json_value wanted, double weight) {
   json_parser parser;
   for (auto& one : hits) {
@@ -44,7 +50,7 @@ collection_hits boosted(collection_hits hits, json_value wanted, double weight) 
     std::size_t met = 0;
     for (const auto [key, value] : wanted.as_object()) {
       work_limit::check();
-      if (payload && (*payload)[key].to_text() == json_value(value).to_text()) ++met;
+      if (payload && is_equal_json((*payload)[key], json_value(value))) ++met;
     }
     const float share = wanted.size() == 0 ? 0 : static_cast<float>(met) / static_cast<float>(wanted.size());
     one.hit.score = static_cast<float>((1 - weight) * one.hit.score + weight * share);
@@ -90,6 +96,24 @@ class left_out {
   std::map<std::string, failure> collections_, providers_;
 };
 
+/// A collection without texts adds nothing to a search of several. It is an error only if all are like that.
+class textless_searches {
+ public:
+  bool take(const failure& why) {
+    if (!is_lack_of_texts(why)) return false;
+    if (count_++ == 0) first_ = why;
+    return true;
+  }
+  result<void> check(std::size_t searches) const {
+    if (count_ == searches && first_) return *first_;
+    return {};
+  }
+
+ private:
+  std::size_t count_ = 0;
+  std::optional<failure> first_;
+};
+
 /// Runs each of `out.queries` in each of `out.searched`. With `providers`, a collection that fails may be left out.
 reply<void> gather_hits(context& c, search_request each, const std::map<std::string, std::string>& providers,
                         expanded_result& out) {
@@ -97,12 +121,14 @@ reply<void> gather_hits(context& c, search_request each, const std::map<std::str
   std::set<std::pair<std::string, std::string>> seen;
   std::size_t begun = 0;
   left_out without;
+  textless_searches textless;
   for (const auto& query : out.queries) {
     each.text = query;
     for (const auto& name : out.searched) {
       if (auto go_on = c.scope.reached(begun++, out.queries.size() * out.searched.size()); !go_on) co_return go_on;
       if (lenient && without.has(name, providers.at(name))) continue;
       auto found = co_await search(c, name, each);
+      if (!found && textless.take(found.error())) continue;
       if (!found && lenient && without.take(name, providers.at(name), found.error())) continue;
       if (!found) co_return found.error();
       std::erase_if(found->points, [&](const auto& point) { return !seen.emplace(name, point.row.id).second; });
@@ -113,6 +139,7 @@ reply<void> gather_hits(context& c, search_request each, const std::map<std::str
     }
   }
   if (out.hits.empty() && without.size() > 0 && without.size() == out.searched.size()) co_return without.first();
+  if (auto searchable = textless.check(begun); !searchable) co_return searchable;
   out.left_out = without.all();
   std::erase_if(out.searched, [&out](const std::string& name) { return out.left_out.contains(name); });
   co_return result<void>();
@@ -125,12 +152,15 @@ reply<collection_hits> search_collections(context& c, const multi_search& reques
   each.offset = 0;
   collection_hits hits;
   std::size_t begun = 0;
+  textless_searches textless;
   for (const auto& name : request.collections) {
     if (auto go_on = c.scope.reached(begun++, request.collections.size()); !go_on) co_return go_on.error();
     auto found = co_await search(c, name, each);
+    if (!found && textless.take(found.error())) continue;
     if (!found) co_return found.error();
     append_hits(hits, name, request.each.text, found->points);
   }
+  if (const auto searchable = textless.check(begun); !searchable) co_return searchable.error();
   sort_hits(hits);
   keep_page(hits, request.each.offset, request.max_results);
   co_return hits;

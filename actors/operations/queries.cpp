@@ -6,6 +6,7 @@
 
 #include "actors/operations/chunked_texts.hpp"
 #include "actors/operations/collections.hpp"
+#include "actors/operations/empty_results.hpp"
 #include "actors/operations/execution.hpp"
 #include "actors/operations/inference.hpp"
 #include "actors/operations/lost_vectors.hpp"
@@ -268,6 +269,20 @@ result<scored_points> points_of_page(shard_view::views views, const page& p, std
   return rows;
 }
 
+/// For an empty result. Under a declared index, values of other types do not count, as in Qdrant.
+result<void> check_order(const open_collection& in, const std::optional<ordering>& order, const filter& accept) {
+  if (!order || order->type != index_type::none) return {};
+  return check_orderable(in.reader->views(), *order, accept, in.filters());
+}
+
+result<void> check_orders(const open_collection& in, query_step& root) {
+  result<void> fine;
+  each_step(root, [&](const query_step& step) {
+    if (fine) fine = check_order(in, step.order, step.accept);
+  });
+  return fine;
+}
+
 /// All shards must read a filter alike.
 filter_dialect dialect_for(const context& c, const collection_record& record) {
   if (!record.spread || c.db.all_speak(format_gate::release_0_3)) return filter_dialect::qdrant;
@@ -323,6 +338,8 @@ reply<std::vector<std::string>> query(context& c, const open_collection& in, std
   std::size_t answered = 0;
   const selection* show = nullptr;
   const auto take = [&](query_result& found) -> result<void> {
+    if (found.points.empty())
+      if (auto fine = check_orders(in, queries[answers.size() - 1].root); !fine) return fine;
     if (auto fits = reserve_response(c.scope, answered + weight_of(found, in, *show)); !fits) return fits;
     read_shown_vectors(found, *show);
     auto text = encode(found.points, *show);
@@ -401,6 +418,8 @@ reply<std::string> scroll(context& c, const open_collection& in, page& p, const 
     const auto list = [&](std::size_t limit) { return points_of_page(views, p, limit); };
     const auto rows = point_budget(views, &reserve).find_up_to(0, p.order ? p.limit : p.limit + 1, list);
     if (!rows) return rows.error();
+    if (rows->empty())
+      if (const auto fine = check_order(in, p.order, p.accept); !fine) return fine.error();
     return encode(*rows);
   });
   co_return co_await std::move(work);
@@ -422,13 +441,17 @@ reply<std::string> facet(context& c, const open_collection& in, const std::strin
     const auto path = payload_path::parse(key, "key");
     if (!path) return path.error();
     const auto type = in.filters().type_for(*path, index_use::grouping);
-    if (shard_view::line_of(views) == nullptr)
-      return encode_facet(c.scope, encode, most_frequent(count_facet(views, *path, accept, type).values, limit));
+    const auto finish = [&](const std::vector<facet_count>& values) -> result<std::string> {
+      if (values.empty() && type == index_type::none)
+        if (const auto fine = check_countable(views, key, accept, in.filters()); !fine) return fine.error();
+      return encode_facet(c.scope, encode, most_frequent(values, limit));
+    };
+    if (shard_view::line_of(views) == nullptr) return finish(count_facet(views, *path, accept, type).values);
     const auto sums = count_values(views, key, accept, type);
     std::vector<facet_count> values;
     values.reserve(sums.size());
     for (const auto& [value, points] : sums) values.push_back({value, points});
-    return encode_facet(c.scope, encode, most_frequent(values, limit));
+    return finish(values);
   });
 }
 

@@ -250,7 +250,17 @@ result<query_run::list> query_run::fused(const query_step& step, std::size_t off
     }
     return lists;
   };
-  return fused_page(step, offset, options_.dialect, run_all);
+  const bool bounds_words = options_.dialect == query_dialect::native && step.prefetch.front().threshold && step.prefetch.front().what == kind::nearest;
+  if (!bounds_words) return fused_page(step, offset, options_.dialect, run_all);
+  // The threshold of a native hybrid search holds for the points that only its words have found, too.
+  options_.vectors = true;
+  const auto run_bounded = [&](const std::vector<query_step>& sources) -> result<std::vector<list>> {
+    auto lists = run_all(sources);
+    if (!lists) return lists;
+    if (const auto kept = indexes_.keep_near(lists->back(), sources.front()); !kept) return kept.error();
+    return lists;
+  };
+  return fused_page(step, offset, options_.dialect, run_bounded);
 }
 
 void query_run::look_at_rows(const query_step& step, const std::function<void(const std::shared_ptr<const row_run>&, const row_fields&)>& look) const {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <unordered_set>
 
 #include "actors/operations/hashed_texts.hpp"
 #include "storage/index/vector_scorer.hpp"
@@ -155,6 +156,21 @@ result<std::vector<scored_points>> retriever::with_phrases(const query_step& nea
   lists.push_back(points_of_hits(closest->hits, near, options_.dialect));
   lists.push_back(points_of_hits(matches.hits, words, options_.dialect));
   return lists;
+}
+
+result<void> retriever::keep_near(scored_points& points, const query_step& near) {
+  std::vector<search_hit> hits;
+  hits.reserve(points.size());
+  for (const auto& point : points) hits.push_back({{point.owner, point.row}});
+  auto all = near;
+  all.limit = hits.size();
+  const auto scored = nearest_among(shards_, hits, all);
+  if (!scored) return scored.error();
+  std::unordered_set<std::string_view> kept;
+  for (const auto& hit : scored->hits)
+    if (passes_threshold(near, options_.dialect, hit.score)) kept.insert(hit.row.id);
+  std::erase_if(points, [&kept](const scored_point& point) { return !kept.contains(point.row.id); });
+  return {};
 }
 
 bool may_share_scan(const query_request& plan) {

@@ -32,6 +32,8 @@ class retriever {
   scored_points by_terms(const query_step& step, std::size_t offset);
   /// The lists of both steps. `near` finds only points that have the phrases of `words`.
   result<std::vector<scored_points>> with_phrases(const query_step& near, const query_step& words);
+  /// Removes the points whose vector score is below the threshold of `near`, or that have no such vector.
+  result<void> keep_near(scored_points& points, const query_step& near);
 
   /// Of the last vector search, with the visited nodes of all.
   search_explain& explain() { return explain_; }

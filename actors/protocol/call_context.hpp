@@ -158,7 +158,7 @@ class call_context {
   void counts_as(std::string_view function) { seen_.function = function; }
   void calls_route() { ++seen_.calls; }
   void saw_failed_call() { seen_.call_failed = true; }
-  /// For a batch that answers 200 and gives each item a status.
+  /// For a batch that gives each item a status.
   void saw_batch_item(ec outcome) {
     if (!seen_.batch_outcome || outcome == ec::ok) seen_.batch_outcome = outcome;
   }

@@ -73,6 +73,8 @@ struct node_services : group_services {
   recall_sampler* recall = nullptr;  ///< may be missing
   /// Whether all nodes understand this protocol version (peer_wire::speaks), and the upgrade to it is finalized.
   std::function<bool(std::uint32_t)> all_speak = [](std::uint32_t) { return true; };
+  /// How many nodes vote in the tenant's primary group.
+  std::function<std::size_t(const tenant_id&)> replicas_of = [](const tenant_id&) { return std::size_t{1}; };
   shard_pinner pin_shards = nullptr;  ///< none on a node that is alone
   std::shared_ptr<tenant_exits> exits = std::make_shared<tenant_exits>();
   std::shared_ptr<segment_registry> segments = std::make_shared<segment_registry>();

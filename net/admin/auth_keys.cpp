@@ -51,6 +51,8 @@ answer auth_key_usage(identity_context& c) {
   if (!c.identity) co_return no_local_identity();
   const auto window = query_number(c.http(), "window", 7, 1);
   if (!window) co_return window.error();
+  if (*window > key_usage::days_max)
+    co_return failure::validation("window", "must be at most " + std::to_string(key_usage::days_max) + ", the days for which usage is kept");
   const auto key = c.identity->keys().find(*c.who, c.scope.path_value(0));
   if (!key) co_return key.error();
   std::string out;
@@ -61,7 +63,7 @@ answer auth_key_usage(identity_context& c) {
   std::uint64_t total = 0;
   constexpr std::int64_t day_ms = 86'400'000;
   constexpr std::size_t date_bytes = 10;
-  for (const auto& day : (*key)->usage->days(now_s(), std::min<std::size_t>(*window, key_usage::days_max))) {
+  for (const auto& day : (*key)->usage->days(now_s(), *window)) {
     total += day.count;
     w.begin_object().member("date", format_rfc3339(day.day * day_ms).substr(0, date_bytes));
     w.member("count", day.count).end_object();

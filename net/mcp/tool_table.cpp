@@ -77,7 +77,8 @@ constexpr std::array cleanup_in{argument{"dry_run", R"("type":"boolean","default
 constexpr std::array cleanup_out{output{"deleted_count", is_count}, output{"collections", R"("type":"array","items":{"type":"string"})"}, output{"dry_run", is_flag}};
 
 constexpr std::array contextual_in{query, collection,
-    argument{"context_filters", is_object, R"(Payload values that boost the results that have them: {"kind":"a"})"},
+    argument{"context_filters", is_object, R"(Payload values that every result must have: {"kind":"a"})"},
+    argument{"context_boost", is_object, R"(Payload values that boost the results that have them: {"kind":"a"})"},
     argument{"context_weight", R"("type":"number","minimum":0,"maximum":1,"default":0.3)", "Weight of the boost"},
     argument{"context_reranking", is_flag, "Accepted, but has no effect"},
     argument{"max_results", is_1_to_100, "Maximum number of results"}, skipped, threshold, filter};
@@ -200,7 +201,7 @@ constexpr std::array table{
     tool{"batch_search", "Run several searches", "Run up to 100 searches in one collection.", 'R', false, true, "POST", "/batch_search", batch_search_in, batch_search_out},
     tool{"batch_update", "Update vectors", "Replace text, vector or metadata of many vectors.", 'W', true, true, "POST", "/batch_update", update_many_in, updated_answer},
     tool{"cleanup_empty_collections", "Delete empty collections", "Delete all empty collections. Preview with dry_run.", 'C', true, true, "DELETE", "/collections/cleanup", cleanup_in, cleanup_out},
-    tool{"contextual_search", "Search in a context", "Search one collection by text, and boost results whose payload matches a context.", 'R', false, true, "POST", "/contextual_search", contextual_in, hits_answer},
+    tool{"contextual_search", "Search in a context", "Search one collection by text, among the points whose payload matches a context.", 'R', false, true, "POST", "/contextual_search", contextual_in, hits_answer},
     tool{"create_collection", "Create a collection", "Create an empty collection.", 'C', false, true, "POST", "/collections", create_in, create_out},
     of_graph(tool{"create_node", "Create a node", "Create a node in the property graph.", 'W', true, false, "POST", "/data/nodes", node_in, node_out}),
     of_graph(tool{"create_relationship", "Create a relationship", "Create a relationship between two nodes of the property graph.", 'W', false, false, "POST", "/data/relationships", relationship_in, relationship_out}),

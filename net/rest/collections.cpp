@@ -57,7 +57,7 @@ answer update_collection(handler_context& c) {
   if (const auto rf = fields.optional_integer({"replication_factor"}, 1, 16))
     op.replication_factor = static_cast<std::uint32_t>(*rf);
   if (op.replication_factor > config.replication_factor)
-    if (auto possible = check_replication_factor(*op.replication_factor, c.config); !possible) fields.refuse(possible.error());
+    if (auto possible = c.db.check_replicas(c.scope, "replication_factor", *op.replication_factor); !possible) fields.refuse(possible.error());
   if (const auto hnsw = fields.object({"hnsw", "hnsw_config"}); hnsw.present()) {
     decoder h(hnsw);
     if (const auto ef = h.optional_integer({"ef_search"}, 0, limits::ef_search_max))

@@ -2,7 +2,7 @@
 rest_requests_lib = static_library('waggle_rest_requests',
   custom_target(kwargs: core_unit, output: 'rest_requests.unity.cpp', input: [
     'ignored_members.cpp', 'member_names.cpp', 'request_shape.cpp', 'query_decoder.cpp', 'search_decoders.cpp', 'text_request.cpp',
-    'write_forms.cpp']),
+    'value_maps.cpp', 'write_forms.cpp']),
   'form_reader.cpp',
   include_directories: root_inc, dependencies: [auth_dep, json_dep, query_dep, text_dep])
 rest_requests_dep = declare_dependency(link_with: rest_requests_lib, dependencies: [json_dep, query_dep, text_dep])

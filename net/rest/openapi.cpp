@@ -143,6 +143,11 @@ void write_operation(json_writer& w, const route& r) {
     write_content(w, schema.begun, "");
     w.end_object();
   }
+  if (r.function == "batch_search" || schema.answer == "Batch" || schema.answer == "VectorizerBatch" || schema.answer == "Transferred") {
+    w.key("422").begin_object().member("description", "No item has succeeded");
+    write_content(w, schema.answer, "");
+    w.end_object();
+  }
   const std::string_view error = calls_routes(r) ? "any" : "Error";  // in the protocol's own words
   w.key("4XX").begin_object().member("description", "Refused");
   write_content(w, error, "");

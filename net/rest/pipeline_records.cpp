@@ -5,6 +5,7 @@
 #include "base/log.hpp"
 #include "net/http/error_body.hpp"
 #include "net/http/target.hpp"
+#include "net/rest/item_report.hpp"
 #include "net/rest/pipeline.hpp"
 #include "storage/format_gate.hpp"
 
@@ -46,10 +47,10 @@ bool is_recorded_standalone(const route_match& match, int status) {
 /// The routes that it called have records, and these show its failure if it had one.
 bool is_told_by_calls(const call_context::observations& seen, int status) { return seen.calls > 0 && (status < 400 || seen.call_failed); }
 
-/// Status and reason for a record. A batch answers 200 even if every item has failed.
+/// Status and reason for a record. A batch in which no item has succeeded is recorded with its first item's error.
 std::pair<int, ec> recorded_outcome(const call_context::observations& seen, int status, ec code) {
   const auto of_items = seen.batch_outcome.value_or(ec::ok);
-  if (status >= 400 || of_items == ec::ok) return {status, code};
+  if ((status >= 400 && status != no_item_succeeded) || of_items == ec::ok) return {status, code};
   return {info(of_items).http_status, of_items};
 }
 }  // namespace

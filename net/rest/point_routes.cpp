@@ -4,6 +4,7 @@
 #include "actors/operations/write.hpp"
 #include "net/rest/data_request.hpp"
 #include "net/rest/handlers.hpp"
+#include "net/rest/item_report.hpp"
 #include "net/rest/point_writes.hpp"
 #include "net/rest/search_decoders.hpp"
 #include "net/rest/shapes.hpp"
@@ -99,7 +100,9 @@ answer write_route(handler_context& c, write_form form, const std::string* colle
   if (!finished) co_return finished.error();
   if (form == write_form::update)
     co_return co_await show_updated(c, finished->collection, finished->done.items.front().id);
-  co_return json_response(write_finished(c.scope, form, *finished, watch));
+  auto text = write_finished(c.scope, form, *finished, watch);
+  if (form == write_form::deletions) co_return deletion_item_report(c.scope, finished->done, std::move(text));
+  co_return item_report(c.scope, std::move(text));
 }
 
 answer write_by_filter(handler_context& c, bool patches) {

@@ -1,4 +1,4 @@
-// The body of POST /collections/{name}/query. It has no aliases, clamps nothing, and refuses what it would not use.
+// The body of POST /collections/{name}/query. It has no aliases, and refuses what it would not use.
 #include <algorithm>
 
 #include "base/limits.hpp"
@@ -90,7 +90,7 @@ result<ops::search_request> read_query(json_members body, std::size_t limit_max)
   request.hybrid.alpha = read_fraction(fields, "alpha");
   if (request.hybrid.alpha) request.hybrid.method = ops::fusion_method::min_max;
   request.accept = read_search_filter(fields);
-  request.limit = fields.integer({"limit"}, std::min(limits::search_limit_default, limit_max), 1, limit_max);
+  request.limit = read_limit(fields, {"limit"}, limits::search_limit_default, limit_max);
   request.offset = fields.integer({"offset"}, 0, 0, limit_max);
   if (const auto least = fields.optional_number({"threshold"})) request.threshold = static_cast<float>(*least);
   request.groups = read_group_by(fields);

@@ -225,7 +225,7 @@ constexpr route_schema schemas[] = {
      " domain_expansion?: boolean, mmr_enabled?: boolean, mmr_lambda?: number, technical_focus?: boolean}", ""},
     {"POST /semantic_search", "TextsFound", "{query: string, collection: string, max_results|limit|k|top_k?: integer, offset?: integer," WAGGLE_MATCHING
      " semantic_reranking?: boolean}", ""},
-    {"POST /contextual_search", "TextsFound", "{query: string, collection: string, context_filters?: object, context_weight?: number, context_reranking?: boolean," WAGGLE_MATCHING
+    {"POST /contextual_search", "TextsFound", "{query: string, collection: string, context_filters?: object, context_boost?: object, context_weight?: number, context_reranking?: boolean," WAGGLE_MATCHING
      " max_results|limit|k|top_k?: integer, offset?: integer}", ""},
     // GraphQL
     {"POST /graphql", "{data?: object | null, errors?: [object]}", "{query: string, operationName?: string | null, variables?: object | null, extensions?: object | null}", ""},

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/limits.hpp"
+#include "net/rest/value_maps.hpp"
 #include "storage/text/analyzer.hpp"
 
 namespace waggle::rest {
@@ -31,17 +32,31 @@ void read_query_vector(decoder& fields, aliases names, search_request& request) 
 }
 
 void read_window(decoder& fields, std::size_t limit_max, aliases limit, aliases threshold, search_request& request) {
-  request.limit = fields.integer(limit, std::min(limits::search_limit_default, limit_max), 1, limit_max, true);
+  request.limit = read_limit(fields, limit, limits::search_limit_default, limit_max);
   if (const auto least = fields.optional_number(threshold)) request.threshold = static_cast<float>(*least);
   request.offset = fields.integer({"offset"}, 0, 0, limit_max);
   request.accept = read_search_filter(fields);
 }
 
 std::size_t read_max_results(decoder& fields, std::size_t limit_max) {
-  return fields.integer({"max_results", "limit", "k", "top_k"}, 10, 1, limit_max, true);
+  return read_limit(fields, {"max_results", "limit", "k", "top_k"}, 10, limit_max);
 }
 
 }  // namespace
+
+failure limit_out_of_range(std::string_view field, std::size_t most, std::string_view paging) {
+  return failure::validation(
+      field, "must be an integer between 1 and " + std::to_string(most) + "; for more, " + std::string(paging));
+}
+
+std::size_t read_limit(decoder& fields, aliases names, std::size_t otherwise, std::size_t limit_max) {
+  const auto given = fields.member(names);
+  if (std::uint64_t asked = 0; given.get_uint64(asked) && asked >= 1 && asked <= limit_max) return asked;
+  if (given.present())
+    fields.refuse(limit_out_of_range(fields.used(names), limit_max,
+                                     "list the points by cursor, or raise limits.max_search_limit"));
+  return std::min(otherwise, limit_max);
+}
 
 result<std::optional<filter>> read_filter(json_members root) {
   const auto json = root["filter"];
@@ -161,8 +176,8 @@ void read_fusion(decoder& fields, const char* default_algorithm, std::size_t lim
   } else if (algorithm != "rrf") {
     fields.refuse("algorithm", "must be rrf, weighted or alpha");
   }
-  options.dense_k = fields.integer({"dense_k"}, 0, 1, limit_max, true);
-  options.sparse_k = fields.integer({"sparse_k"}, 0, 1, limit_max, true);
+  options.dense_k = fields.integer({"dense_k"}, 0, 0, limit_max);
+  options.sparse_k = fields.integer({"sparse_k"}, 0, 0, limit_max);
 }
 
 result<search_request> read_vector_search(json_members body, std::size_t limit_max) {
@@ -198,7 +213,7 @@ result<search_request> read_hybrid_search(json_members body, std::size_t limit_m
   request.hybrid.alpha = read_fraction(fields, "alpha");
   read_fusion(fields, request.hybrid.alpha ? "weighted" : "rrf", limit_max, request);
   read_search_options(fields, limit_max, request);
-  request.limit = fields.integer({"final_k"}, request.limit, 1, limit_max, true);
+  request.limit = read_limit(fields, {"final_k"}, request.limit, limit_max);
   read_rerank(fields, limit_max, request);
   return unless_failed(fields, request);
 }
@@ -268,8 +283,8 @@ result<ops::multi_search> read_multi_search(json_members body, std::size_t limit
   request.each.text = read_query_text(fields, {"query"});
   fields.array({"collections"});  // a missing list is reported before the options, a bad name after them
   read_search_options(fields, limit_max, request.each);
-  request.each.limit = fields.integer({"max_per_collection"}, 5, 1, limit_max, true);
-  request.max_results = fields.integer({"max_total_results", "limit", "k", "top_k"}, 20, 1, limit_max, true);
+  request.each.limit = read_limit(fields, {"max_per_collection"}, 5, limit_max);
+  request.max_results = read_limit(fields, {"max_total_results", "limit", "k", "top_k"}, 20, limit_max);
   request.collections = read_collection_names(fields);
   return unless_failed(fields, request);
 }
@@ -308,11 +323,12 @@ result<ops::context_search> read_contextual_search(json_members body, std::size_
   ops::context_search request;
   request.search.text = read_query_text(fields, {"query"});
   request.weight = read_fraction(fields, "context_weight").value_or(default_weight);
-  request.context = fields.object({"context_filters"});
+  request.context = fields.object({"context_boost"});
   read_search_options(fields, limit_max, request.search);
+  require_values(fields, fields.object({"context_filters"}), request.search.accept);
   request.search.limit = read_max_results(fields, limit_max);
   if (request.context.present() && request.search.offset > 0)
-    fields.refuse("offset", "cannot be combined with context_filters; raise max_results, or use filter");
+    fields.refuse("offset", "cannot be combined with context_boost; raise max_results, or use context_filters");
   return unless_failed(fields, request);
 }
 

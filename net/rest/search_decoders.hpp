@@ -38,6 +38,10 @@ result<ops::search_request> read_search_arguments(json_members arguments, std::s
 inline constexpr double default_alpha = 0.7;
 /// Limit (clamped), offset, threshold, filter, params and include_*.
 void read_search_options(decoder& fields, std::size_t limit_max, ops::search_request& request);
+/// The refusal of a limit that a search or a listing would not meet. `paging` says how to get more.
+failure limit_out_of_range(std::string_view field, std::size_t most, std::string_view paging);
+/// The number of results of any search. One above `limit_max` is refused: fewer results would pass for all there are.
+std::size_t read_limit(decoder& fields, aliases names, std::size_t otherwise, std::size_t limit_max);
 /// At most 64 KiB, like the longest chunk of a text. Empty if absent and not `required`.
 std::string read_query_text(decoder& fields, aliases names, bool required = true);
 /// At most 65,536 entries; empty if absent.

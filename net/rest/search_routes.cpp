@@ -1,6 +1,7 @@
 // The native search routes. Each is a decoder and an encoder around one operation.
 #include "net/rest/data_request.hpp"
 #include "net/rest/handlers.hpp"
+#include "net/rest/item_report.hpp"
 #include "net/rest/search_decoders.hpp"
 #include "net/rest/search_responses.hpp"
 
@@ -94,7 +95,7 @@ answer batch_search(handler_context& c) {
   batch_response response(c.scope, *name, *batch);
   const ops::batch_sink sink = std::bind_front(&batch_response::add, &response);
   if (const auto searched = co_await ops::search_each(c, *name, *batch, sink); !searched) co_return searched.error();
-  co_return json_response(response.finish(watch.us()));
+  co_return item_report(c.scope, response.finish(watch.us()));
 }
 
 answer multi_collection_search(handler_context& c) {

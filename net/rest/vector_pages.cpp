@@ -7,6 +7,7 @@
 #include "base/limits.hpp"
 #include "net/rest/handlers.hpp"
 #include "net/rest/point_pages.hpp"
+#include "net/rest/search_decoders.hpp"
 #include "net/rest/shapes.hpp"
 #include "storage/apply/lost_points.hpp"
 #include "storage/schema/collection_schema.hpp"
@@ -107,6 +108,8 @@ answer list_lost_points(handler_context& c) {
 }
 
 ops::reply<listed_page> read_page(handler_context& c, const std::string& name, const page_request& request) {
+  if (request.limit > limits::list_page_items_max && !request.may_end_early)
+    co_return limit_out_of_range("limit", limits::list_page_items_max, "send an empty `cursor` and no `offset`, then each `next_cursor`");
   const auto limit = std::min<std::uint64_t>(request.limit, limits::list_page_items_max);
   constexpr std::uint64_t skipped_max = std::uint64_t{1} << 40;  // more points than a node holds
   const auto skipped = std::min(request.offset, skipped_max);
@@ -132,7 +135,7 @@ answer list_vectors(handler_context& c) {
   if (!asked) co_return asked.error();
   if (!offset) co_return offset.error();
   const auto limit = std::min<std::uint64_t>(*asked, limits::list_page_items_max);
-  page_request request{limit, *offset, std::string(http.parameter("cursor").value_or(""))};
+  page_request request{*asked, *offset, std::string(http.parameter("cursor").value_or(""))};
   request.with_vectors = http.parameter("include_vectors") != "false";
   request.may_end_early = !request.cursor.empty() || (http.parameter("cursor") && !http.parameter("offset"));
   if (const auto text = http.parameter("filter"))

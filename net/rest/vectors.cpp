@@ -6,6 +6,7 @@
 #include "base/limits.hpp"
 #include "net/rest/data_request.hpp"
 #include "net/rest/handlers.hpp"
+#include "net/rest/item_report.hpp"
 #include "net/rest/shapes.hpp"
 #include "storage/json/point_request.hpp"
 #include "storage/json/vector_request.hpp"
@@ -47,7 +48,7 @@ answer transfer(handler_context& c, bool remove) {
   json_writer(out).begin_object().member("src", c.scope.path_value(0)).member("dst", destination).member("requested", ids->size())
       .member(remove ? "moved" : "copied", moved).member("failed", ids->size() - moved).member_raw("results", rows)
       .end_object();
-  co_return json_response(std::move(out));
+  co_return item_report(c.scope, std::move(out));
 }
 
 constexpr std::uint64_t ttl_seconds_max = 100ull * 366 * 86400;
@@ -95,17 +96,20 @@ answer set_vector_expiry(handler_context& c) {
   if (!id) co_return id.error();
   const auto body = co_await read_body(c);
   if (!body) co_return body.error();
-  const auto expires_ms = read_end(body->root(), "expires_at", expires_ms_max);
-  if (!expires_ms) co_return expires_ms.error();
+  decoder fields(body->root());
+  if (const auto given = body->root()["expires_at"]; given.missing() && !given.is_null())
+    fields.refuse("expires_at", "is required; null clears the expiry");
+  const auto expires_ms = static_cast<std::uint64_t>(read_expiry(fields));
+  if (fields.failed()) co_return fields.fault();
   ops::write_request request;
   request.target.ids.push_back(id->str());
-  request.change = ops::expiry_change{*expires_ms};
+  request.change = ops::expiry_change{expires_ms};
   const auto done = co_await ops::run_write(c, c.scope.path_value(0), request);
   if (!done) co_return done.error();
   std::string out;
   json_writer w(out);
   w.begin_object().member("id", id->str()).member("collection", c.scope.path_value(0));
-  write_end(w, "expires_at", *expires_ms);
+  write_end(w, "expires_at", expires_ms);
   w.member("status", "updated").end_object();
   co_return json_response(std::move(out));
 }

@@ -3,8 +3,7 @@
 #include <algorithm>
 
 #include "base/limits.hpp"
-#include "storage/payload/filter_builder.hpp"
-#include "storage/schema/collection_schema.hpp"
+#include "net/rest/value_maps.hpp"
 
 namespace waggle::vectorizer {
 namespace {
@@ -16,52 +15,10 @@ bool is_value_map(json_value filter) {
          !has("min_should");
 }
 
-/// A list of alternatives and the bounds of a range are in the filter language already, so its reader checks them.
-result<void> add_operand(filter_builder& all, std::string_view key, json_value operand) {
-  std::string text;
-  json_writer out(text);
-  out.begin_object().member("key", key);
-  if (operand.is_object())
-    out.member_raw("range", operand.to_text());
-  else
-    out.key("match").begin_object().member_raw("any", operand.to_text()).end_object();
-  out.end_object();
-  json_parser parser;
-  const auto condition = parser.parse(text);
-  if (!condition) return condition.error();
-  all.condition(*condition);
-  return {};
-}
-
-void add_equality(filter_builder& all, std::string_view key, json_value value) {
-  if (value.is_null())
-    all.is_empty(key);
-  else if (value.is_string())
-    all.match(key, value.as_string());
-  else if (value.is_bool())
-    all.match(key, value.as_bool());
-  else if (!value.is_integer())
-    all.range(key, {.gte = value.as_double(), .lte = value.as_double()});
-  else if (std::int64_t small = 0; value.get_int64(small))
-    all.match(key, small);
-  else if (std::uint64_t large = 0; value.get_uint64(large))
-    all.match(key, large);
-}
-
-result<filter> filter_with_values(json_value given, json_value context) {
-  static const collection_schema unbound;
-  filter_builder all(unbound.filters());
-  for (const auto values : {context, is_value_map(given) ? given : json_value()}) {
-    if (!values.is_object()) continue;
-    for (const auto [key, element] : values.as_object()) {
-      if (const json_value value(element); !value.is_object() && !value.is_array())
-        add_equality(all, key, value);
-      else if (const auto added = add_operand(all, key, value); !added)
-        return added.error();
-    }
-  }
-  if (!is_value_map(given) && given.size() > 0) all.condition(given);
-  return all.build();
+/// The C# SDK sends 0 for a limit that is not set.
+std::size_t read_sdk_limit(rest::decoder& fields, std::string_view name, std::size_t otherwise, std::size_t most) {
+  if (std::uint64_t asked = 0; fields.member({name}).get_uint64(asked) && asked == 0) return std::min(otherwise, most);
+  return rest::read_limit(fields, {name}, otherwise, most);
 }
 
 }  // namespace
@@ -71,16 +28,13 @@ bool has_plain_texts(json_value queries) {
 }
 
 void search_reader::read_options(ops::search_request& request, std::string_view limit, json_value context) {
-  request.limit = fields_.integer({limit}, std::min(limits::search_limit_default, limit_max_), 1, limit_max_, true);
+  request.limit = read_sdk_limit(fields_, limit, limits::search_limit_default, limit_max_);
   if (const auto threshold = fields_.optional_number({"threshold", "score_threshold", "similarity_threshold"}))
     request.threshold = static_cast<float>(*threshold);
   const auto given = fields_.object({"filter"});
-  if (!is_value_map(given) && context.size() == 0)
-    request.accept = rest::read_search_filter(fields_);
-  else if (auto both = filter_with_values(given, context))
-    request.accept = std::move(*both);
-  else
-    fields_.refuse(both.error());
+  if (!is_value_map(given)) request.accept = rest::read_search_filter(fields_);
+  rest::require_values(fields_, context, request.accept);
+  if (is_value_map(given)) rest::require_values(fields_, given, request.accept);
 }
 
 ops::search_request search_reader::read_text(std::string_view limit, json_value context) {
@@ -132,8 +86,8 @@ ops::search_request search_reader::contextual() {
 
 ops::multi_search search_reader::multi_collection() {
   ops::multi_search request{rest::read_collection_names(fields_), read_text("max_per_collection")};
-  request.each.limit = fields_.integer({"max_per_collection"}, 5, 1, limit_max_, true);
-  request.max_results = fields_.integer({"max_total_results"}, 20, 1, limit_max_, true);
+  request.each.limit = read_sdk_limit(fields_, "max_per_collection", 5, limit_max_);
+  request.max_results = read_sdk_limit(fields_, "max_total_results", 20, limit_max_);
   return request;
 }
 

@@ -3,6 +3,7 @@
 
 #include "net/http/error_body.hpp"
 #include "net/rest/embedded_text.hpp"
+#include "net/rest/item_report.hpp"
 #include "net/rest/point_writes.hpp"
 #include "net/rest/shapes.hpp"
 #include "net/vectorizer/handlers.hpp"
@@ -53,7 +54,9 @@ std::string sdk_batch(call_context& scope, const rest::finished_write& batch, wr
 answer run_batch(handler_context& c, write_form form, std::string_view verb) {
   const auto batch = co_await rest::write_body(c, form);
   if (!batch) co_return batch.error();
-  co_return rest::json_response(sdk_batch(c.scope, *batch, form, verb));
+  auto text = sdk_batch(c.scope, *batch, form, verb);
+  if (form == write_form::deletions) co_return rest::deletion_item_report(c.scope, batch->done, std::move(text));
+  co_return rest::item_report(c.scope, std::move(text));
 }
 
 }  // namespace

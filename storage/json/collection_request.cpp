@@ -42,12 +42,6 @@ result<void> read_vector_space(json_members object, bool sdk_config, default_spa
 
 }  // namespace
 
-result<void> check_replication_factor(std::uint64_t factor, const request_settings& node) {
-  if (factor <= node.cluster.replication_factor) return {};
-  return failure::validation("replication_factor", "must be at most " + std::to_string(node.cluster.replication_factor) +
-                                                       ": cluster.replication_factor sets the replicas of all collections");
-}
-
 void read_hnsw(decoder& fields, hnsw_params& p) {
   p.m = static_cast<std::uint32_t>(fields.integer({"m"}, p.m, 2, 128));
   p.ef_construction = static_cast<std::uint32_t>(fields.integer({"ef_construction", "ef_construct"}, p.ef_construction, 4, 4096));

@@ -14,9 +14,6 @@ void read_hnsw(decoder& fields, hnsw_params& params);
 /// At most 4096 bytes: it counts for no quota.
 std::optional<std::string> read_description(decoder& fields);
 
-/// Replicas belong to the cluster, so a collection can ask for no more than `cluster.replication_factor`.
-result<void> check_replication_factor(std::uint64_t factor, const request_settings& node);
-
 /// What a name that a client wrote comes to: a tenant's canonical name to its bare one.
 using name_reduction = std::function<std::string(std::string_view)>;
 result<collection_config> read_config(json_members root, const collection_default_settings& defaults,

@@ -8,7 +8,13 @@
 namespace waggle::rest {
 
 std::int64_t read_expiry(decoder& fields) {
-  return static_cast<std::int64_t>(fields.optional_integer({"expires_at"}, 1, expires_ms_max).value_or(0));
+  // Every plausible time in seconds is below this, and would delete the point at once.
+  constexpr std::uint64_t year_2001_ms = 978'307'200'000, year_9999_end_ms = 253'402'300'799'999;
+  const auto given = fields.member({"expires_at"});
+  if (given.missing()) return 0;
+  if (std::uint64_t ms = 0; given.get_uint64(ms) && ms >= year_2001_ms && ms <= year_9999_end_ms) return static_cast<std::int64_t>(ms);
+  fields.refuse("expires_at", "must be a time between the years 2001 and 9999 in Unix milliseconds; multiply seconds by 1000");
+  return 0;
 }
 
 result<point> read_point(const json_members& json, std::size_t payload_bytes_max, std::size_t sparse_entries_max) {

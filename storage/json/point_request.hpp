@@ -8,8 +8,6 @@
 
 namespace waggle::rest {
 
-inline constexpr std::uint64_t expires_ms_max = 253'402'300'799'999;  // the end of the year 9999
-
 /// How many points the body of an upsert has, before any is read.
 std::size_t points_in(const json_members& root);
 /// `expires_at`, Unix milliseconds; 0 when absent or null: the point ends as its collection says.

@@ -112,9 +112,14 @@ predicate filter_binder::match(const payload_path& path, value_set values, bool 
   // An index decides for values of its own type only.
   auto only = index_type::none;
   const auto listed = values.texts().size();
-  if (values.integer_count() != 0 && reads_as(path, index_use::integer, index_type::integer)) {
-    if (values.integer_count() == listed) only = index_type::integer;
+  if (context_.dialect == filter_dialect::native) {
     values.add_whole_floats();
+  } else if (values.integer_count() != 0) {
+    depend_on(nullptr);  // Peers and caches must not take this for the native condition.
+    if (reads_as(path, index_use::integer, index_type::integer)) {
+      if (values.integer_count() == listed) only = index_type::integer;
+      values.add_whole_floats();
+    }
   } else if (except && values.strings().size() == listed && reads_as(path, index_use::keyword, index_type::keyword)) {
     only = index_type::keyword;
   }

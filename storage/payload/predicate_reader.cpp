@@ -52,6 +52,7 @@ result<predicate> filter_reader::read_match_value(const json_value& json) {
   if (!json.is_object()) {
     auto set = read_set(json, false);
     if (!set) return set.error();
+    set->add_whole_floats();
     return predicate(is_one_of{std::move(*set)});
   }
   if (auto known = expect_members(json, {"text", "type"}); !known) return known.error();
@@ -66,14 +67,20 @@ result<predicate> filter_reader::read_match_value(const json_value& json) {
 
 result<value_set> filter_reader::read_set(const json_value& json, bool list) {
   value_set set;
+  const auto add = [&](const json_value& value) {
+    if (set.insert(value)) return true;
+    if (binder_.context().dialect != filter_dialect::native || !value.is_number() || !is_whole_number(value.as_double())) return false;
+    set.add(static_cast<std::int64_t>(value.as_double()));
+    return true;
+  };
   if (!list) {
-    if (!set.insert(json)) return refuse("must be a string, an integer or a boolean");
+    if (!add(json)) return refuse("must be a string, an integer or a boolean");
     return set;
   }
   if (!json.is_array()) return refuse("must be an array");
   if (auto few = binder_.count({.values = json.size()}); !few) return few.error();
   for (const auto item : json.as_array())
-    if (!set.insert(json_value(item))) return refuse("must hold strings, integers and booleans only");
+    if (!add(json_value(item))) return refuse("must hold strings, integers and booleans only");
   return set;
 }
 

@@ -229,15 +229,20 @@ text_statistics sparse_statistics(const shard_line& line, const vector_query& q)
   return whole;
 }
 
-search_hits search_text(const shard_line& line, const text_query& q) {
+text_statistics statistics(const shard_line& line, std::string_view text) {
   text_statistics whole;
-  gather(line, shard_topic::rows, written({.what = asked::statistics, .text = q.text}), [&whole](byte_reader& r) {
+  gather(line, shard_topic::rows, written({.what = asked::statistics, .text = text}), [&whole](byte_reader& r) {
     const auto one = read_statistics(r);
     whole.documents += one.documents;
     whole.length += one.length;
     whole.with_term.resize(std::max(whole.with_term.size(), one.with_term.size()));
     for (std::size_t t = 0; t < one.with_term.size(); ++t) whole.with_term[t] += one.with_term[t];
   });
+  return whole;
+}
+
+search_hits search_text(const shard_line& line, const text_query& q) {
+  const auto whole = statistics(line, q.text);
   // No document with a term proves nothing: the counts leave out segments that a reindex has not reached.
   if (whole.documents == 0) return {};
   const auto rest = [&whole](byte_writer& w) { write_statistics(w, whole); };

@@ -8,6 +8,7 @@
 namespace waggle::scatter {
 
 search_hits search(const shard_line& line, const vector_query& query);
+text_statistics statistics(const shard_line& line, std::string_view text);
 search_hits search_text(const shard_line& line, const text_query& query);
 search_hits search_sparse(const shard_line& line, const sparse_vector& query, std::size_t limit, const filter* accept);
 /// As in space_search.hpp.

@@ -212,7 +212,6 @@ class shard_view {
   /// words as storage/text/phrases.hpp says.
   static search_hits search_text(views shards, const text_query& query);
   search_hits search_text(const text_query& query) const;
-  /// Of shards that are here.
   static text_statistics statistics(views shards, std::string_view text);
 
   /// Inner product with the rows that share an index with `query`; exact.

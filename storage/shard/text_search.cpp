@@ -149,6 +149,7 @@ search_hits shard_view::search_text(views shards, const text_query& query) {
 }
 
 text_statistics shard_view::statistics(views shards, std::string_view text) {
+  if (const auto* line = line_of(shards)) return scatter::statistics(*line, text);
   std::uint64_t unused = 0;
   text_query query;
   query.text = text;

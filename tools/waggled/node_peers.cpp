@@ -6,6 +6,7 @@
 
 #include "actors/cluster/handover_gate.hpp"
 #include "actors/graph/tenant_graph.hpp"
+#include "actors/protocol/write_concern.hpp"
 #include "base/log.hpp"
 #include "cluster/control/copied_state.hpp"
 #include "config/values.hpp"
@@ -201,6 +202,7 @@ result<void> node::hear_peers() {
   open_spread();
   data_->records->when_written([&members](std::uint64_t index) { return members.spread(index); });
   state_.members = &members;
+  services_->replicas_of = [this](const tenant_id& owner) { return copies_of(*groups_->home_of(owner).status); };
   log_event(log_level::info, "cluster", "this node is one of a cluster",
             {{"member", card_->member}, {"address", address_of(config_.cluster)}});
   return cluster_->server->start();

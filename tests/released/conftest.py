@@ -8,11 +8,10 @@ import pytest
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "support"))
 
-from deployment import Deployment
+from deployment import FIXTURES, Deployment
 
 pytest.register_assert_rewrite("released_checks", "named_vector_sample", "property_graph_sample")
 
-FIXTURES = Path(__file__).resolve().parents[1] / "fixtures" / "released"
 # They are named, not searched for, so that a missing archive fails.
 ARCHIVES = [
     f"{revision}/{mode}"

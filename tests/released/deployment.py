@@ -2,9 +2,12 @@
 
 import json
 import time
+from pathlib import Path
 
 from mock_hub import MockHub, bearer
 from node import Node
+
+FIXTURES = Path(__file__).resolve().parents[1] / "fixtures" / "released"
 
 
 def wait_for(ask, what):

@@ -11,6 +11,7 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "support"))
 
+import tiered_sample
 from deployment import Deployment
 from tenant_writer import TenantWriter
 
@@ -25,6 +26,7 @@ MODES = {
     "tenant-databases": (DATABASES, None),
     "encrypted": ({**DATABASES, "tenancy.encryption.enabled": "true"}, None),
 }
+TIERED_MODES = {"tiered": HUB, "tiered-encrypted": MODES["encrypted"][0]}
 TENANTS = [
     {"name": "acme", "id": "11111111-1111-4111-8111-111111111111", "key": "hh_test_" + "1" * 32},
     {"name": "birch", "id": "22222222-2222-4222-8222-222222222222", "key": "hh_test_" + "2" * 32},
@@ -107,23 +109,32 @@ def pack(directory, target):
         return member
 
     with tarfile.open(target, "x:xz") as archive:
-        for name in ("manifest.json", "data", "downloads", "cluster_backups"):
-            archive.add(directory / name, name, filter=portable)
+        for name in ("manifest.json", "data", "downloads", "cluster_backups", "bucket"):
+            if (directory / name).exists():
+                archive.add(directory / name, name, filter=portable)
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("waggled", type=Path, help="the released binary")
-    parser.add_argument("output", type=Path, help="a new folder: tests/fixtures/released/REVISION")
+    parser.add_argument("output", type=Path, help="tests/fixtures/released/REVISION")
+    parser.add_argument("modes", nargs="*", default=[*MODES, *TIERED_MODES], help="default: all")
     options = parser.parse_args()
-    if options.output.exists():
-        parser.error(f"{options.output} exists, and fixtures are never rewritten; name a new folder")
-    for mode, (settings, quantization) in MODES.items():
+    for mode in options.modes:
+        if (options.output / f"{mode}.tar.xz").exists():
+            parser.error(f"{options.output} has {mode} already, and fixtures are never rewritten")
+    for mode in options.modes:
+        is_tiered = mode in TIERED_MODES
+        settings, quantization = (TIERED_MODES[mode], None) if is_tiered else MODES[mode]
         with tempfile.TemporaryDirectory() as scratch:
-            deployment = Deployment(Path(scratch), new_manifest(settings, options.waggled))
+            kind = tiered_sample.TieredDeployment if is_tiered else Deployment
+            deployment = kind(Path(scratch), new_manifest(settings, options.waggled))
             deployment.node.program = options.waggled.resolve()
             with deployment:
-                populate(deployment, quantization)
+                if is_tiered:
+                    tiered_sample.populate(deployment)
+                else:
+                    populate(deployment, quantization)
             Path(scratch, "manifest.json").write_text(json.dumps(deployment.manifest))
             options.output.mkdir(parents=True, exist_ok=True)
             pack(Path(scratch), options.output / f"{mode}.tar.xz")

@@ -1,5 +1,5 @@
 project('waggle', 'cpp', 'c',
-  version: '0.3.0',  # After a change, run python3 -m tools.dev.version.
+  version: '0.4.0',  # After a change, run python3 -m tools.dev.version.
   meson_version: '>=1.0.0',
   license: 'Apache-2.0',
   default_options: [

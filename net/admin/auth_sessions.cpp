@@ -34,7 +34,7 @@ std::vector<std::string> permissions_of(const identity_context& c) {
 
 answer auth_login(identity_context& c) {
   if (!c.identity) co_return no_local_identity();
-  auto body = read_body_of_anybody(c.http());
+  auto body = read_body_of_anybody(c);
   if (!body) co_return body.error();
   decoder d(body->root());
   auto username = d.text({"username"});

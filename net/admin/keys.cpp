@@ -43,7 +43,7 @@ void write_functions(json_writer& w, const principal& who) {
 
 answer validate_own_key(identity_context& c) {
   if (!c.config.cluster.enabled) co_return failure(ec::hub_disabled);
-  auto body = read_body_of_anybody(c.http(), true);
+  auto body = read_body_of_anybody(c, true);
   if (!body) co_return body.error();
   decoder d(body->root());
   auto key = d.optional_text({"key"});

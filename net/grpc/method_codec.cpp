@@ -74,7 +74,7 @@ rest::answer method_codec::serve_translated(rest::handler_context& context) {
 rest::answer method_codec::serve_read(rest::handler_context& context, qdrant::read_form form) {
   qdrant::handler_context c{context, services_};
   const std::string_view bytes = c.http().body;
-  if (!qdrant::take_options(c, qdrant::request_kind::nested)) co_return co_await serve_translated(context);
+  if (!qdrant::take_options(c, qdrant::request_kind::bare)) co_return co_await serve_translated(context);
   const auto in = co_await qdrant::open_for_read(c, form.kind);
   if (!in && blames_request(in.error())) co_return co_await serve_translated(context);
   if (!in) co_return in.error();

@@ -52,7 +52,7 @@ constexpr std::string_view policy_name = "Content-Security-Policy";
 constexpr std::string_view strict_policy = "Content-Security-Policy: default-src 'none'; frame-ancestors 'none'\r\n";
 constexpr std::string_view exposed_headers =
     "Access-Control-Expose-Headers: X-Correlation-ID, X-Tenant-ID, X-RateLimit-Limit, X-RateLimit-Remaining, "
-    "X-RateLimit-Reset, X-Storage-Used, X-Storage-Quota, Retry-After, Mcp-Session-Id, Location, X-Waggle-Staleness-Ms, X-Waggle-Lost-Points, X-Waggle-Ignored, "
+    "X-RateLimit-Reset, X-Storage-Used, X-Storage-Quota, Retry-After, Mcp-Session-Id, Location, X-Waggle-Staleness-Ms, X-Waggle-Lost-Points, "
     "X-API-Key-Deprecated, X-API-Key-Expires, X-Checksum-SHA256, Accept-Ranges, Content-Range, Content-Disposition, ETag, "
     "Preference-Applied, WWW-Authenticate, Allow\r\n";
 }  // namespace

@@ -288,6 +288,7 @@ rest::answer mcp_message(endpoint_context& c) {
   if (!accepted.json && !accepted.events) co_return failure(ec::not_acceptable, "Accept must allow application/json or text/event-stream");
   if (c.http().body.size() > body_bytes_max) co_return failure(ec::payload_too_large, "The message exceeds 4 MiB");
   if (c.http().parameter("error_codes") && !wants_unreserved_codes(c.http())) co_return failure::validation("error_codes", "must be unreserved, or left out");
+  if (c.http().parameter("tools").value_or("core") != "core") co_return failure::validation("tools", "must be core, or left out");
   c.http().protocol = "mcp";
   c.who = with_rights_of_mcp(c.who, c.config.mcp);
   set_deadline(c);

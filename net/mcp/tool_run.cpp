@@ -36,24 +36,16 @@ const tool_runner& runner_of(const tool& t) {
 }
 
 /// Points, queries and the like have the members that REST declares for them.
-result<void> normalize_nested(bound_arguments& bound, const rest::request_shape& shape,
-                              rest::ignored_members& ignored) {
-  for (auto& member : bound.members) {
-    if (member.name == "vector" || member.value.size() == 0) continue;
-    for (const auto& declared : shape.members) {
-      if (!declared.nested || std::ranges::count(declared.names, member.name) == 0) continue;
-      const auto renamed = rest::normalize_members(member.value, *declared.nested, &ignored);
-      if (!renamed) return renamed.error();
-      if (*renamed) member.value = bound.rewritten.emplace_front().parse(**renamed).value();
-    }
-  }
+result<void> check_nested_members(const bound_arguments& bound, const rest::request_shape& shape) {
+  for (const auto& member : bound.members)
+    if (const auto* declared = shape.find(member.name); declared != nullptr && declared->nested)
+      if (auto known = rest::check_nested(member.name, member.value, *declared); !known) return known;
   return {};
 }
 
-result<void> prepare_run(tool_run& run, bound_arguments& bound, rest::ignored_members& ignored) {
-  run.c.scope.ignored() = ignored;  // a statement that turns out to delete must refuse an owner
+result<void> prepare_run(tool_run& run, const bound_arguments& bound) {
   if (run.c.body_shape != nullptr)
-    if (auto known = normalize_nested(bound, *run.c.body_shape, ignored); !known) return known;
+    if (auto known = check_nested_members(bound, *run.c.body_shape); !known) return known;
   if (run.called.path.find('{') != std::string_view::npos || !run.arguments["collection"].present()) return {};
   auto name = rest::collection_of(run.c, run.arguments);
   if (!name) return name.error();
@@ -61,8 +53,8 @@ result<void> prepare_run(tool_run& run, bound_arguments& bound, rest::ignored_me
   return {};
 }
 
-tool_reply run_admitted(tool_run run, bound_arguments& bound, rest::ignored_members& ignored) {
-  auto preparing = run.c.db.take_in(run.c.scope, [&] { return prepare_run(run, bound, ignored); });
+tool_reply run_admitted(tool_run run, const bound_arguments& bound) {
+  auto preparing = run.c.db.take_in(run.c.scope, [&] { return prepare_run(run, bound); });
   if (const auto prepared = co_await std::move(preparing); !prepared) co_return prepared.error();
   co_return co_await runner_of(run.called).run(run);
 }
@@ -96,15 +88,14 @@ rest::operation_call call_of(const tool& t, const json_value& arguments) {
 
 }  // namespace
 
-boost::asio::awaitable<result<std::string>> run_tool(endpoint_context& c, const tool& t, json_value arguments,
-                                                     rest::ignored_members& ignored) {
+boost::asio::awaitable<result<std::string>> run_tool(endpoint_context& c, const tool& t, json_value arguments) {
   auto bound = bind_arguments(t, arguments);
   const auto call = call_of(t, arguments);
   if (t.path.empty()) co_return co_await run_fused_search(c, call.names.front(), bound);
   std::optional<failure> nothing_done;
   const rest::typed_body<std::string> body = [&](rest::handler_context& admitted) {
     return run_admitted({admitted, t, rest::json_members(bound.members), call.names.front(), c.version, nothing_done},
-                        bound, ignored);
+                        bound);
   };
   auto text = co_await rest::run_operation(c, call, body);
   if (text && nothing_done) co_return *nothing_done;

@@ -29,9 +29,7 @@ const rest::route& route_of(const tool& t) {
 /// Only the arguments themselves: what is nested in them has the shape of its route.
 const rest::request_shape& arguments_shape(const tool& t) {
   static const auto all = by_tool([](const tool& one) {
-    rest::request_shape shape{raises_class(one) ? 'D' : one.permission, {}};  // a dry_run must not be ignored
-    shape.strict = is_core(one);
-    shape.deletes = one.permission == 'D' || one.method == "DELETE";
+    rest::request_shape shape;
     for (const auto& a : one.arguments) shape.members.push_back({names_of(a)});
     return shape;
   });
@@ -58,19 +56,13 @@ result<void> check_concurrency(const in_flight_permit& mine, const mcp_settings&
 }
 
 boost::asio::awaitable<result<std::string>> run(endpoint_context& c, const tool& t, json_value arguments) {
-  rest::ignored_members ignored;
-  ignored.set_caller(*c.who);
-  const auto renamed = rest::normalize_members(arguments, arguments_shape(t), &ignored);
-  if (!renamed) co_return renamed.error();
-  json_parser renamed_parser;
-  if (*renamed) arguments = renamed_parser.parse(**renamed).value();
+  if (auto known = rest::check_members(arguments, arguments_shape(t)); !known) co_return known.error();
   if (auto fine = check_arguments(t, arguments); !fine) co_return fine.error();
-  auto text = co_await run_tool(c, t, arguments, ignored);
+  auto text = co_await run_tool(c, t, arguments);
   if (!text) co_return text;
   // The message holds it twice. A write has happened by now, so its result is always sent.
   if (t.permission == 'R' && !raises_class(t))
     if (const auto room = c.scope.reserve_answer(2 * text->size()); !room) co_return room.error();
-  if (!ignored.empty()) ignored.append_warnings(*text);
   co_return text;
 }
 

@@ -42,8 +42,7 @@ std::uint64_t digest_of_tools(const endpoint_context& c, const principal& who);
 
 // tool_run.cpp
 /// The tool's result, a JSON object, for arguments that were checked.
-boost::asio::awaitable<result<std::string>> run_tool(endpoint_context& c, const tool& t, json_value arguments,
-                                                     rest::ignored_members& ignored);
+boost::asio::awaitable<result<std::string>> run_tool(endpoint_context& c, const tool& t, json_value arguments);
 
 // resources.cpp
 rpc_answer list_resources(const turn& t);

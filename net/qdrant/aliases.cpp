@@ -31,7 +31,7 @@ result<void> read_action(handler_context& c, const json_value& action, alias_cha
   if (create.present() + remove.present() + rename.present() != 1)
     return failure::validation("actions", "must each be one of create_alias, delete_alias and rename_alias");
   // Elsewhere an alias can carry a filter; here it would show the whole collection.
-  if (auto checked = check_members(create, request_kind::write); !checked) return checked;
+  if (auto checked = check_members(create, request_kind::new_alias); !checked) return checked;
   changes.actions.push_back(create.present() ? "create" : remove.present() ? "delete" : "rename");
   if (remove.present()) {
     const auto alias = name(remove, "alias_name");
@@ -61,7 +61,7 @@ void write_aliases(json_writer& w, const collection_record& record) {
 answer change_aliases(handler_context& c) {
   auto body = co_await rest::read_body(c);
   if (!body) co_return body.error();
-  if (auto taken = take_options(c, request_kind::write, body->root()); !taken) co_return taken.error();
+  if (auto taken = take_options(c, request_kind::alias_changes, body->root()); !taken) co_return taken.error();
   // An alias may be taken from a collection that the key must not know of.
   if (c.scope.is_limited()) co_return failure(ec::forbidden, "A key that is limited to some collections cannot change aliases");
   rest::decoder fields(body->root());

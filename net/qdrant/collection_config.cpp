@@ -48,10 +48,8 @@ class collection_body {
   result<void> check() const {
     for (const auto& place : places_) {
       if (!place.is_object()) continue;
-      if (auto checked = check_members(place, request_kind::write); !checked) return checked;
+      if (auto checked = check_members(place, request_kind::settings); !checked) return checked;
       rest::decoder d(place);
-      for (const std::string_view argument : {"vectors_config", "sparse_vectors_config"})
-        if (!place[argument].missing()) d.refuse(argument, "would be ignored; send it without `_config`");
       for (const auto object : {"hnsw_config", "optimizers_config", "wal_config", "metadata", "params", "strict_mode_config", "sparse_vectors"}) static_cast<void>(d.object({object}));
       static_cast<void>(d.optional_boolean({"on_disk_payload"}));
       if (d.optional_text({"sharding_method"}).value_or("auto") != "auto") d.refuse("sharding_method", "must be auto; custom sharding is not supported");

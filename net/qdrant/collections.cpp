@@ -21,7 +21,7 @@ answer list_collections(handler_context& c) {
 answer create_collection(handler_context& c) {
   auto body = co_await rest::read_body(c);
   if (!body) co_return body.error();
-  if (auto taken = take_options(c, request_kind::write, body->root()); !taken) co_return taken.error();
+  if (auto taken = take_options(c, request_kind::settings, body->root()); !taken) co_return taken.error();
   auto name = collection_name::parse(c.scope.bare_name(c.scope.path_value(0)));
   if (!name) co_return name.error();
   auto wanted = read_collection(body->root(), name->str(), c.config.collections);
@@ -55,7 +55,7 @@ answer change_collection(handler_context& c) {
   auto body = co_await rest::read_body(c);
   if (!body) co_return body.error();
   const auto root = body->root();
-  if (auto taken = take_options(c, request_kind::write, root); !taken) co_return taken.error();
+  if (auto taken = take_options(c, request_kind::settings, root); !taken) co_return taken.error();
   const auto in = co_await ops::open(c, c.scope.path_value(0), false);
   if (!in) co_return in.error();
   const auto notes = notes_of(in->reader->record());
@@ -69,7 +69,7 @@ answer change_collection(handler_context& c) {
 answer create_vector(handler_context& c) {
   auto body = co_await rest::read_body(c);
   if (!body) co_return body.error();
-  if (auto taken = take_options(c, request_kind::write, body->root()); !taken) co_return taken.error();
+  if (auto taken = take_options(c, request_kind::added_vector, body->root()); !taken) co_return taken.error();
   const auto in = co_await ops::open(c, c.scope.path_value(0), false);
   if (!in) co_return in.error();
   const auto notes = notes_of(in->reader->record());
@@ -82,23 +82,16 @@ answer create_vector(handler_context& c) {
 }
 
 answer delete_vector(handler_context& c) {
-  // As for a whole collection: a body with a filter must not cost the vectors of all points.
-  const auto body = co_await rest::read_body(c, true);
-  const auto options = body && body->root().is_object() ? body->root() : json_value();
-  if (auto taken = take_options(c, request_kind::write, options); !taken) co_return taken.error();
-  if (!options["points"].missing()) co_return failure::validation("points", "would be ignored; use POST points/vectors/delete");
+  if (auto taken = take_options(c, request_kind::bare); !taken) co_return taken.error();
   const auto in = co_await ops::open(c, c.scope.path_value(0), false);
   if (!in) co_return in.error();
   const auto done = co_await ops::drop_vector(c, *in, c.scope.path_value(1));
   if (!done) co_return done.error();
-  co_return written(c, options, *done);
+  co_return written(c, {}, *done);
 }
 
 answer delete_collection(handler_context& c) {
-  // The route takes no body, but one with a filter or a dry run must not cost the whole collection.
-  const auto body = co_await rest::read_body(c, true);
-  const auto options = body && body->root().is_object() ? body->root() : json_value();
-  if (auto taken = take_options(c, request_kind::write, options); !taken) co_return taken.error();
+  if (auto taken = take_options(c, request_kind::bare); !taken) co_return taken.error();
   const auto gone = co_await ops::delete_collection(c, c.scope.path_value(0));
   if (!gone && gone.error().code != ec::collection_not_found) co_return gone.error();
   co_return enveloped(c.http(), gone ? "true" : "false");

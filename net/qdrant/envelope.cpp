@@ -114,8 +114,6 @@ http_response enveloped(const http_request& request, std::string_view result) {
 result<void> take_options(rest::handler_context& c, request_kind kind, const json_value& body) {
   if (body.present() && !body.is_object()) return failure::validation("body", "must be a JSON object");
   if (auto checked = check_members(body, kind); !checked) return checked;
-  for (const auto& [name, value] : c.http().parameters)
-    if (auto checked = check_parameter(name, value, kind); !checked) return checked;
   const auto seconds = timeout_of(c.http(), body);
   if (!seconds) return seconds.error();
   if (*seconds == 0) return {};

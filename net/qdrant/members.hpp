@@ -1,6 +1,5 @@
 #pragma once
-// Refuses the request members that would change which data is read, written or deleted and that a route does not read
-// (ADR 0053). Other unknown members are accepted. Pure; any thread.
+// The members of each of Qdrant's requests. Any other is refused, unless it is null (ADR 0053). Pure; any thread.
 #include <cstdint>
 #include <string_view>
 
@@ -10,8 +9,12 @@ namespace waggle::qdrant {
 
 /// A request, or an object in one.
 enum class request_kind : std::uint8_t {
-  nested,    ///< `params`, `query`, `lookup_from`, and the object around a batch of searches
-  examples,  ///< `query.recommend`
+  searches,       ///< the object around a batch of them
+  search_params,  ///< `params`
+  named_query,    ///< an object in `query`
+  examples,       ///< `query.recommend`
+  lookup_from,
+  with_lookup,
   retrieve,
   scroll,
   count,
@@ -21,7 +24,15 @@ enum class request_kind : std::uint8_t {
   query,
   prefetch,
   matrix,
-  write,  ///< one that selects no points
+  bare,  ///< one that has no members of its own
+  settings,
+  added_vector,
+  payload_index,
+  alias_changes,
+  new_alias,
+  recovery,
+  write,      ///< a batch of writes
+  operation,  ///< one of them
   upsert,
   update_vectors,
   point,
@@ -36,8 +47,6 @@ enum class request_kind : std::uint8_t {
 
 /// NOT_IMPLEMENTED for a feature of Qdrant that is missing, else VALIDATION_ERROR. Both name the member.
 result<void> check_members(const json_value& object, request_kind kind);
-/// The same for a query parameter that the route does not read.
-result<void> check_parameter(std::string_view name, std::string_view value, request_kind kind);
 
 /// NOT_IMPLEMENTED, with the message and details of a validation error.
 failure unsupported(std::string_view member, std::string_view reason);

@@ -38,7 +38,7 @@ result<std::string> read_schema(const json_value& schema) {
 answer create_index(handler_context& c) {
   auto body = co_await rest::read_body(c);
   if (!body) co_return body.error();
-  if (auto taken = take_options(c, request_kind::write, body->root()); !taken) co_return taken.error();
+  if (auto taken = take_options(c, request_kind::payload_index, body->root()); !taken) co_return taken.error();
   rest::decoder fields(body->root());
   const auto key = fields.text({"field_name"});
   if (fields.failed()) co_return fields.fault();
@@ -60,7 +60,7 @@ answer create_index(handler_context& c) {
 }
 
 answer delete_index(handler_context& c) {
-  if (auto taken = take_options(c, request_kind::write); !taken) co_return taken.error();
+  if (auto taken = take_options(c, request_kind::bare); !taken) co_return taken.error();
   std::function<result<void>(collection_notes&)> change = [&](collection_notes& notes) -> result<void> {
     notes.indexes.erase(c.scope.path_value(1));
     return {};

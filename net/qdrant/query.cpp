@@ -52,7 +52,7 @@ class reader {
   }
 
   result<void> read_object(const json_value& query, query_step& step) {
-    if (auto checked = check_members(query, request_kind::nested); !checked) return checked;
+    if (auto checked = check_members(query, request_kind::named_query); !checked) return checked;
     return read_named_query(query, step);
   }
 
@@ -60,8 +60,9 @@ class reader {
   result<void> read_step(const json_value& json, query_form form, query_step& step) {
     if (++steps_ > query_steps_max) return failure::validation("prefetch", "holds too many queries");
     const auto query = json["query"];
-    for (const auto& part : {json["params"], json["lookup_from"], query})
-      if (auto checked = check_members(part, request_kind::nested); !checked) return checked.error();
+    if (auto checked = check_members(json["params"], request_kind::search_params); !checked) return checked.error();
+    if (auto checked = check_members(json["lookup_from"], request_kind::lookup_from); !checked) return checked.error();
+    if (auto checked = check_members(query, request_kind::named_query); !checked) return checked.error();
     if (auto checked = check_members(query["recommend"], request_kind::examples); !checked) return checked.error();
     if (auto known = only_members(query["discover"], "query.discover", {"target", "context"}); !known) return known.error();
     rest::decoder d(json);
@@ -180,8 +181,6 @@ class reader {
 
   static result<void> read_fusion(const json_value& query, query_step& step) {
     if (auto fused = choose_fusion("rrf", step); !fused) return fused;
-    for (const std::string name : {"k", "weights"})
-      if (!query[name].missing()) return failure::validation("query." + name, R"(would be ignored; send it as {"rrf": {")" + name + R"(": …}})");
     if (const auto dbsf = query["dbsf"]; !dbsf.missing()) return read_dbsf(dbsf, step);
     if (const auto rrf = query["rrf"]; rrf.present()) {
       rest::decoder d(rrf);

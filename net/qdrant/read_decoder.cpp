@@ -51,7 +51,7 @@ result<lookup_source> decode_lookup(const json_value& json) {
   const auto name = json.is_object() ? json["collection"] : json;
   if (!name.is_string())
     return failure::validation("with_lookup", "must be the name of a collection, or an object with `collection`");
-  if (auto checked = check_members(json, request_kind::nested); !checked) return checked.error();
+  if (auto checked = check_members(json, request_kind::with_lookup); !checked) return checked.error();
   const auto select = [json](const vector_catalog& vectors) -> result<selection> {
     if (!json.is_object()) return selection{.payload = {.whole = true}};
     rest::decoder fields(json);
@@ -122,7 +122,7 @@ result<read_request> decode_counts(read_kind kind, const json_value& body, const
 
 request_kind kind_of(read_form form) {
   switch (form.kind) {
-    case read_kind::batch: return request_kind::nested;
+    case read_kind::batch: return request_kind::searches;
     case read_kind::by_id: return request_kind::retrieve;
     case read_kind::page: return request_kind::scroll;
     case read_kind::count: return request_kind::count;

@@ -50,9 +50,7 @@ reply<void> verify_checksum(snapshot_file_context& c, const std::string& id, con
 }  // namespace
 
 result<void> take_snapshot_options(rest::handler_context& c, const json_value& body) {
-  if (const auto wait = c.http().parameter("wait"); wait && wait != "true" && wait != "false")
-    return failure::validation("wait", "must be true or false");
-  return take_options(c, request_kind::write, body);
+  return take_options(c, request_kind::recovery, body);
 }
 
 result<void> check_snapshot_priority(std::optional<std::string_view> priority) {
@@ -84,12 +82,7 @@ answer list_snapshots(snapshot_file_context& c) {
 }
 
 answer create_snapshot(snapshot_file_context& c) {
-  // The route takes no body, but a client that asks for a name would not find its snapshot again.
-  const auto body = co_await rest::read_body(c, true);
-  const auto options = body && body->root().is_object() ? body->root() : json_value();
-  if (auto taken = take_snapshot_options(c, options); !taken) co_return taken.error();
-  if (!options["name"].missing() || c.http().parameter("name"))
-    co_return failure::validation("name", "can't be chosen; remove it, and use the name in the response");
+  if (auto taken = take_snapshot_options(c); !taken) co_return taken.error();
   const auto call = snapshot_call(c, "POST", "/collections/{name}/snapshot");
   const rest::typed_body<snapshot_record> operation = [&call](rest::handler_context& admitted) {
     return ops::create_snapshot(admitted, call.names[0]);

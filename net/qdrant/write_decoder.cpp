@@ -168,7 +168,7 @@ result<write_change> read_plain_change(request_kind kind, const json_value& body
 }
 
 result<const write_operation*> find_operation(const json_value& json) {
-  if (auto checked = check_members(json, request_kind::write); !checked) return checked.error();
+  if (auto checked = check_members(json, request_kind::operation); !checked) return checked.error();
   const write_operation* found = nullptr;
   for (const auto& one : write_operations) {
     if (!json[one.name].present()) continue;

@@ -77,8 +77,7 @@ answer update_collection(handler_context& c) {
       fields.refuse("text_analysis", "can't be changed here; use the reindex route");
   if (const auto factor = fields.optional_integer({"write_consistency_factor"}); factor && *factor != config.write_consistency_factor)
     fields.refuse("write_consistency_factor", "can't be changed; send write_concern with each write");
-  // Earlier releases took any value here, so one that is no boolean cannot be refused.
-  const auto on_disk = body->root()["on_disk"].is_bool() ? fields.optional_boolean({"on_disk"}) : std::nullopt;
+  const auto on_disk = fields.optional_boolean({"on_disk"});
   if (fields.failed()) co_return fields.fault();
   if (on_disk && *on_disk != (*reader)->schema()->on_disk()) {
     auto changing = ops::change_notes(c, config.name, [wanted = *on_disk](ops::collection_notes& notes) {
@@ -129,13 +128,7 @@ answer list_empty_collections(handler_context& c) {
 }
 
 answer cleanup_empty_collections(handler_context& c) {
-  // A misspelt dry_run would delete in earnest.
-  constexpr std::string_view known[] = {"dry_run", "user_id", "consistency", "write_concern", "api_key"};
-  for (const auto& p : c.http().parameters)
-    if (std::ranges::find(known, p.name) == std::end(known))
-      co_return failure::validation(p.name, "is not a parameter of this route; use dry_run=true to preview");
   const auto dry = c.http().parameter("dry_run").value_or("false");
-  if (dry != "true" && dry != "false") co_return failure::validation("dry_run", "must be true or false");
   const auto empty = co_await ops::empty_collections(c, dry == "false");
   if (!empty) co_return empty.error();
   const auto& removed = empty->names;

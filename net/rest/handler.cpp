@@ -3,7 +3,8 @@
 #include <algorithm>
 #include <charconv>
 
-#include "net/rest/request_shape.hpp"
+#include "net/rest/client_hints.hpp"
+#include "net/rest/vectorizer_prefix.hpp"
 
 namespace waggle::rest {
 namespace {
@@ -40,13 +41,15 @@ result<body_json> body_json::parse(const http_request& request, bool optional) {
 result<body_json> body_json::parse(handler_context& c, bool optional) {
   auto body = parse(c.http(), optional);
   if (!body || !c.body_shape) return body;
-  c.scope.ignored().set_caller(*c.who);
-  const auto renamed = normalize_members(body->root_, *c.body_shape, &c.scope.ignored());
-  if (!renamed) return renamed.error();
-  if (!*renamed) return body;
-  const auto root = body->parser_->parse(**renamed);
-  if (!root) return root.error();
-  body->root_ = *root;
+  const auto collection = c.called->path.find("/collections/{") != std::string_view::npos ? std::string_view(c.scope.path_value(0)) : "";
+  auto checked = check_members(body->root_, *c.body_shape, collection);
+  if (!checked && is_below_vectorizer(c.http())) {
+    const auto root = body->parser_->parse(with_snake_case(body->root_, *c.body_shape));
+    if (!root) return root.error();
+    body->root_ = *root;
+    checked = check_members(*root, *c.body_shape, collection);
+  }
+  if (!checked) return checked.error();
   return body;
 }
 
@@ -54,10 +57,10 @@ boost::asio::awaitable<result<body_json>> read_body(handler_context& c, bool opt
   return c.db.take_in(c.scope, [&c, optional] { return body_json::parse(c, optional); });
 }
 
-result<body_json> read_body_of_anybody(const http_request& request, bool optional) {
+result<body_json> read_body_of_anybody(handler_context& c, bool optional) {
   constexpr std::size_t bytes_max = 1u << 20;
-  if (request.body.size() > bytes_max) return failure(ec::payload_too_large);
-  return body_json::parse(request, optional);
+  if (c.http().body.size() > bytes_max) return failure(ec::payload_too_large);
+  return body_json::parse(c, optional);
 }
 
 result<std::uint64_t> query_number(const http_request& http, std::string_view name, std::uint64_t otherwise,

@@ -35,7 +35,7 @@ class body_json {
  public:
   /// An empty body counts as `{}` when `optional`. A member that is given twice at the top is refused.
   static result<body_json> parse(const http_request& request, bool optional = false);
-  /// The same, with the members normalized for the route (request_shape.hpp).
+  /// The same, with the members checked against the route's (request_shape.hpp).
   static result<body_json> parse(handler_context& c, bool optional = false);
   json_value root() const { return root_; }
 
@@ -47,7 +47,7 @@ class body_json {
 /// `body_json::parse` of the request; of a large one beside the workers, whose other requests would wait.
 boost::asio::awaitable<result<body_json>> read_body(handler_context& c, bool optional = false);
 /// Of a public route: at once, because nothing bounds how many of those would wait. PAYLOAD_TOO_LARGE beyond 1 MiB.
-result<body_json> read_body_of_anybody(const http_request& request, bool optional = false);
+result<body_json> read_body_of_anybody(handler_context& c, bool optional = false);
 
 /// An integer of the query string, at least `least`; anything else is a fault that names it.
 result<std::uint64_t> query_number(const http_request& http, std::string_view name, std::uint64_t otherwise,

@@ -1,7 +1,7 @@
 # Reading request bodies needs no node: a library of its own, for tests and fuzzers.
 rest_requests_lib = static_library('waggle_rest_requests',
   custom_target(kwargs: core_unit, output: 'rest_requests.unity.cpp', input: [
-    'ignored_members.cpp', 'member_names.cpp', 'request_shape.cpp', 'query_decoder.cpp', 'search_decoders.cpp', 'text_request.cpp',
+    'client_hints.cpp', 'request_shape.cpp', 'query_decoder.cpp', 'search_decoders.cpp', 'text_request.cpp',
     'value_maps.cpp', 'write_forms.cpp']),
   'form_reader.cpp',
   include_directories: root_inc, dependencies: [auth_dep, json_dep, query_dep, text_dep])

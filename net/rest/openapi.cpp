@@ -198,7 +198,7 @@ std::string openapi_json(const route_table& table, std::string_view version) {
   w.begin_object().member("openapi", "3.1.0");
   w.key("info").begin_object().member("title", "Waggle").member("version", version);
   w.member("description", "Multi-tenant vector database. Write with POST /collections/{name}/points, and search with POST /collections/{name}/query. "
-                          "A native route that ignores a member of the request names it in `warnings`, an array of strings.");
+                          "A member or parameter that a route does not declare is refused.");
   w.member_raw("license", R"({"name":"Apache-2.0","url":"https://www.apache.org/licenses/LICENSE-2.0"})").end_object();
   w.member_raw("servers", R"([{"url":"/","description":"This node"}])").member_raw("security", R"([{},{"bearer":[]},{"key":[]}])");
   w.key("paths").begin_object();

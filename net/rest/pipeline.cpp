@@ -292,6 +292,7 @@ boost::asio::awaitable<result<http_response>> pipeline::answer_as(principal_ptr 
     if (auto placed = check_qdrant_prefix(table_, request, match); !placed) co_return placed.error();
   if (!match.found) co_return failure(match.allow.empty() ? ec::route_not_found : ec::method_not_allowed);
   if (auto admitted = admit(*who, *match.found); !admitted) co_return admitted.error();
+  if (auto fits = check_method(*match.found, request); !fits) co_return fits.error();
   if (auto owner = acting_by_name(who, match); owner != who) outcome.who = who = std::move(owner);
   if (outcome.who) request.memory->set_owner(who->tenant.value_or(tenant_id()));
   const auto from = outcome.who ? sender::known : sender::unproven;
@@ -445,7 +446,6 @@ boost::asio::awaitable<result<http_response>> pipeline::run(const route& to, han
                {"correlation_id", context.http().correlation_id}, {"traceparent", trace_parent(context.http())}});
   if (const auto stale_ms = std::max(outcome.staleness_ms, scope.seen().staleness_ms); answer && stale_ms)
     answer->headers.push_back({"X-Waggle-Staleness-Ms", std::to_string(*stale_ms)});
-  if (answer && !scope.ignored().empty()) add_warnings(*answer, to, scope);
   if (answer && scope.seen().lost_points != 0) answer->headers.push_back({"X-Waggle-Lost-Points", std::to_string(scope.seen().lost_points)});
   if (answer && node_.members && (is_write(to.permission) || outcome.seen.permission_class != 0)) {
     const auto& members = *node_.members;

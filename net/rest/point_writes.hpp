@@ -6,7 +6,7 @@
 
 namespace waggle::rest {
 
-/// `body` has been normalized for its route (request_shape.hpp).
+/// `body` has been checked against its route's members (request_shape.hpp).
 ops::reply<ops::write_result> write_points(handler_context& c, write_form form, const std::string& collection,
                                            json_members body);
 

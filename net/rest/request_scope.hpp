@@ -5,7 +5,6 @@
 
 #include "actors/protocol/call_context.hpp"
 #include "net/http/types.hpp"
-#include "net/rest/ignored_members.hpp"
 
 namespace waggle {
 
@@ -18,7 +17,6 @@ class request_scope : public call_context {
   const http_request& http() const { return http_; }
   /// The value of the route's n-th `{}`, percent-decoded.
   const std::string& path_value(std::size_t n) const { return path_values_[n]; }
-  rest::ignored_members& ignored() { return ignored_; }
 
   /// A handler may move the request's deadline.
   std::int64_t deadline_us() const override { return http_.deadline_steady_us; }
@@ -50,7 +48,6 @@ class request_scope : public call_context {
   std::vector<std::string> path_values_;
   mutable std::optional<std::uint64_t> fingerprint_;
   std::function<void()> write_observer_;
-  rest::ignored_members ignored_;
 };
 
 }  // namespace waggle

@@ -1,8 +1,8 @@
 #pragma once
-// The members that a request object declares, and what happens to all others (ADR 0054): another spelling or a synonym
-// is renamed, a typo or an unsupported member that would change the result is refused, and the rest is ignored
-// and reported (ADR 0112). Pure; any thread.
+// The members that a request object declares, and the one check that refuses all others (ADR 0054). Pure; any thread.
+#include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -11,29 +11,39 @@
 
 namespace waggle::rest {
 
-class ignored_members;
 struct declared_member;
 
+/// The bits of `declared_member::types`.
+namespace json_type {
+inline constexpr std::uint8_t boolean = 1, integer = 2, number = 4, string = 8, array = 16, object = 32, any = 63;
+}
+
 struct request_shape {
-  char permission = 'R';  ///< the route's class, or `written_item`
   std::vector<declared_member> members;
-  bool strict = false;   ///< every undeclared name is refused
-  bool deletes = false;  ///< an owner among the ignored members is refused
+
+  /// Null for a name that no member has.
+  [[nodiscard]] const declared_member* find(std::string_view name) const;
 };
 
 struct declared_member {
   std::vector<std::string> names;  ///< all that the handler reads; the first is the documented one
-  bool is_boolean = false;
-  std::optional<request_shape> nested = std::nullopt;  ///< of its object, or of each object in its array
+  std::uint8_t types = json_type::any;
+  std::optional<request_shape> nested = std::nullopt;  ///< of its object, or of each object in its list
+  bool is_list = false;
 };
 
-/// The text of `json` with its members renamed, or nothing when no member needs it. VALIDATION_ERROR names a refused
-/// member. A request that uses only declared names costs one pass over its keys and no allocation.
-result<std::optional<std::string>> normalize_members(json_value json, const request_shape& shape,
-                                                     ignored_members* ignored = nullptr);
+/// VALIDATION_ERROR for the first member that is unknown, has the wrong type, or is given twice. Null has every type.
+/// The types in the items of a list are left to their decoders, because the items of a batch fail one by one.
+/// `collection` is the one that the path names, which the body may repeat. A valid request costs no allocation.
+result<void> check_members(json_value json, const request_shape& shape, std::string_view collection = {});
 
-/// The same rules for a query parameter, but another spelling is refused: a request is routed by its parameters before
-/// they are checked. The `value` of a boolean becomes `true` or `false`.
+/// The same for the members inside the `value` of one member.
+result<void> check_nested(std::string_view name, json_value value, const declared_member& member);
+
+/// The same for a query parameter. The `value` of a boolean becomes `true` or `false`.
 result<void> check_parameter(std::string_view name, std::string& value, const request_shape& shape);
+
+/// Names the nearest of `known`, or else all of them. `path` ends with `name`.
+failure unknown_name(std::string_view path, std::string_view name, std::span<const std::string_view> known);
 
 }  // namespace waggle::rest

@@ -7,8 +7,6 @@ result<void> pipeline::raise_class(handler_context& c, char permission_class) co
   const route raised{c.called->method, c.called->path, permission_class, c.called->function, nullptr, {}, {}};
   c.scope.needs_class(permission_class);
   if (auto admitted = admit(*c.who, raised); !admitted) return admitted;
-  if (permission_class == 'D')
-    if (auto checked = c.scope.ignored().check_delete(); !checked) return checked;
   if (audit_ && audit_->must_refuse(raised)) return failure(ec::audit_unavailable);
   const auto copies = copies_wanted(raised, c.http(), c.scope.who().tenant());
   return copies ? result<void>() : copies.error();

@@ -35,8 +35,8 @@ constexpr named_schema named[] = {
     {"IndexingStatus", "{status: string, progress: number, total_documents: integer, processed_documents: integer, errors: integer, start_time: string | null, end_time: string | null}"},
     {"NewCollection", "{name: string, dimension|size?: integer, metric|similarity_metric|distance?: \"cosine\" | \"euclidean\" | \"dot\" | \"manhattan\", description?: string, embedding_provider?: string,"
      " vector_source?: string, text_analysis?: TextAnalysis, named_vectors?: object, datatype?: \"float32\" | \"float16\" | \"uint8\", optional_vector?: boolean,"
-     " hnsw|hnsw_config?: Hnsw, config?: VectorSpace, vectors?: VectorSpace, graph?: {enabled?: boolean}, on_disk?: boolean,"
-     " quantization?: {type: \"none\" | \"sq8\" | \"pq\" | \"binary\"}, sharding?: {shard_count: integer}, replication_factor?: integer, write_consistency_factor?: integer}"},
+     " hnsw|hnsw_config?: Hnsw, config?: VectorSpace, vectors?: {dimension|size?: integer, metric|similarity_metric|distance?: string, on_disk?: boolean}, graph?: {enabled?: boolean}, on_disk?: boolean,"
+     " quantization?: {enabled?: boolean, type?: \"none\" | \"sq8\" | \"pq\" | \"binary\"}, sharding?: {shard_count: integer}, replication_factor?: integer, write_consistency_factor?: integer}"},
     {"VectorSpace", "{dimension|size?: integer, metric|similarity_metric|distance?: string | integer}"},
     {"Snapshot", "{id: string, collection: string, created_at: string, size_bytes: integer, points: integer, status: string}"},
     // points
@@ -191,7 +191,7 @@ constexpr route_schema schemas[] = {
     {"PUT /collections/{name}/points", "Upserted", "Upsert", "create?: boolean"},
     // vectors
     {"GET /collections/{name}/vectors", "{vectors: [{id: string, data: [number], payload: object | null, version: integer, vector?: [number], dimension?: integer}], total: integer, limit: integer, offset: integer, message: string, next_cursor?: string}", "",
-     "limit?: integer, offset?: integer, cursor?: string, filter?: string, include_vectors?: boolean, min_score?: number"},
+     "limit?: integer, offset?: integer, cursor?: string, filter?: string, include_vectors?: boolean"},
     {"GET /collections/{name}/lost_points", "{ids: [string], next_cursor?: string}", "", "limit?: integer, cursor?: string"},
     {"GET /collections/{name}/vectors/{id}", "Vector", "", ""},
     {"PUT /collections/{name}/vectors/{id}", "Vector", "ChangedVector", ""},
@@ -218,7 +218,7 @@ constexpr route_schema schemas[] = {
     {"POST /collections/{name}/explain", "{collection: string, k: integer, results: [Hit], trace: {visited_nodes: integer, ef_search: integer, total_ms: number}}", "{vector: [number]," WAGGLE_MATCHING " k|limit|top_k?: integer, offset?: integer}", ""},
     {"POST /batch_search", "{collection: string, success: boolean, count: integer, succeeded: integer, failed: integer, total_queries: integer, successful_queries: integer, failed_queries: integer,"
      " duration_ms: number, errors: [string], results: [{index: integer, status: string, query?: string | null, results?: [Hit], total_results?: integer, error?: string}]}",
-     "{collection: string, queries: [{query?: string, vector?: AnyVector, using?: string," WAGGLE_SEARCHING "}]}", ""},
+     "{collection: string, queries: [{query?: string, vector?: AnyVector, using?: string," WAGGLE_SEARCHING "}], config?: BatchOptions}", ""},
     {"POST /multi_collection_search", "TextsFound", "{query: string, collections: [string], max_per_collection?: integer," WAGGLE_MATCHING
      " max_total_results|limit|k|top_k?: integer, offset?: integer}", ""},
     {"POST /intelligent_search", "TextsFound", "{query: string, collections?: [string], max_results|limit|k|top_k?: integer," WAGGLE_MATCHING
@@ -229,7 +229,7 @@ constexpr route_schema schemas[] = {
      " max_results|limit|k|top_k?: integer, offset?: integer}", ""},
     // GraphQL
     {"POST /graphql", "{data?: object | null, errors?: [object]}", "{query: string, operationName?: string | null, variables?: object | null, extensions?: object | null}", ""},
-    {"GET /graphql", "{data?: object | null, errors?: [object]}", "", "query: string, operationName?: string, variables?: string"},
+    {"GET /graphql", "{data?: object | null, errors?: [object]}", "", "query: string, operationName?: string, variables?: string, extensions?: string"},
     {"GET /graphiql", "text", "", ""},
     // the web console
     {"GET /ui", "text", "", ""},
@@ -261,8 +261,8 @@ constexpr route_schema schemas[] = {
      "from|since?: string, to|until?: string, actor?: string, action?: string, tenant_id?: string, limit?: integer, cursor?: string"},
     // MCP
     {"POST /mcp", "any", "any", "tools?: string, error_codes?: string"},
-    {"GET /mcp", "text", "", ""},
-    {"DELETE /mcp", "204", "", ""},
+    {"GET /mcp", "text", "", "tools?: string, error_codes?: string"},
+    {"DELETE /mcp", "204", "", "tools?: string, error_codes?: string"},
     // HiveHub and tenants
     {"GET /hub/backups", "{success: boolean, message: string, backups: [Backup]}", "", "user_id?: string"},
     {"POST /hub/backups", "OneBackup", "{user_id?: string, name: string, description?: string | null, collections?: [string] | null, format?: \"json\" | \"native\", mode?: \"full\" | \"incremental\", base_id?: string, skip_lost?: boolean}", "", "OneJob"},
@@ -361,8 +361,8 @@ constexpr route_schema schemas[] = {
     {"GET /qdrant/healthz", "text", "", ""},
     {"GET /qdrant/livez", "text", "", ""},
     {"GET /qdrant/readyz", "text", "", ""},
-    {"GET /qdrant/metrics", "text", "", ""},
-    {"GET /qdrant/telemetry", "{result: object, status: string, time: number}", "", ""},
+    {"GET /qdrant/metrics", "text", "", "anonymize?: boolean, per_collection?: boolean"},
+    {"GET /qdrant/telemetry", "{result: object, status: string, time: number}", "", "anonymize?: boolean, details_level?: integer, per_collection?: boolean"},
     {"GET /qdrant/collections/{name}/cluster", "{result: object, status: string, time: number}", "", ""},
     {"GET /qdrant/cluster", "{result: object, status: string, time: number}", "", ""},
     {"GET /qdrant/collections", "{result: {collections: [{name: string}]}, status: string, time: number}", "", ""},
@@ -435,7 +435,7 @@ constexpr route_schema schemas[] = {
      " dense_k?: integer, sparse_k?: integer, final_k?: integer," WAGGLE_VECTORIZER_MATCHING "}", ""},
     {"POST /vectorizer/batch_search", "{collection: string, count: integer, succeeded: integer, failed: integer,"
      " results: [{index: integer, status: string, query?: string, results?: [VectorizerHit], total_results?: integer, limit?: integer, collection?: string, error?: string} | [VectorizerHit]]}",
-     "{collection: string, queries: [{query?: string, vector?: [number], limit?: integer," WAGGLE_VECTORIZER_MATCHING "} | string], limit?: integer, filter?: object}", ""},
+     "{collection: string, queries: [{query?: string, vector?: [number], limit?: integer," WAGGLE_VECTORIZER_MATCHING "} | string], limit?: integer, filter?: object, config?: BatchOptions}", ""},
     {"POST /vectorizer/semantic_search", "VectorizerTexts", "{query: string, collection: string, max_results?: integer, semantic_reranking?: boolean," WAGGLE_VECTORIZER_MATCHING "}", ""},
     {"POST /vectorizer/contextual_search", "VectorizerTexts", "{query: string, collection: string, context_filters?: object, max_results?: integer, context_weight?: number, context_reranking?: boolean,"
      WAGGLE_VECTORIZER_MATCHING "}", ""},

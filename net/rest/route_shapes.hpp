@@ -1,5 +1,5 @@
 #pragma once
-// The request shapes of the native routes, derived once from their schemas. Immutable; any thread.
+// The request shapes of the routes, derived once from their schemas. Immutable; any thread.
 #include <optional>
 
 #include "net/rest/request_shape.hpp"
@@ -9,18 +9,18 @@ namespace waggle::rest {
 
 struct route_shape {
   request_shape parameters;
-  std::optional<request_shape> body;  ///< absent when the body is a file
+  std::optional<request_shape> body;  ///< absent for a file, and where another protocol's decoder checks the body
   bool reads_body = false;
-  std::vector<std::string> owner_parameters = {};  ///< those that the route itself reads
+  bool reads_user_id = false;  ///< of the URL; elsewhere it must name the caller
 };
 
-/// Null for the routes of other protocols, which have their own rules.
+/// Null for a route that takes no input at all, such as a page or a probe, and for HiveHub's events.
 std::shared_ptr<const route_shape> shape_of(const route& to);
+
+/// Refuses a DELETE whose path ends with a slash, and a GET with a body. It reads no body.
+result<void> check_method(const route& to, const http_request& request);
 
 /// Checks the query parameters, and a body that the handler will not read. `read_body` checks all other bodies.
 boost::asio::awaitable<result<void>> check_unread_input(handler_context& c, const route_shape& shape);
-
-/// Names the request's ignored members in the header X-Waggle-Ignored, and in `warnings` of a JSON response.
-void add_warnings(http_response& response, const route& to, request_scope& scope);
 
 }  // namespace waggle::rest

@@ -20,4 +20,11 @@ void resolve_vectorizer_prefix(const route_table& table, http_request& request) 
   if (!replaced) segments = std::move(below);
 }
 
+bool is_below_vectorizer(const http_request& request) {
+  std::string_view path = request.raw_path;
+  for (const std::string_view prefix : {"/api", "/v1"})
+    if (path.starts_with(prefix)) path.remove_prefix(prefix.size());
+  return path.starts_with("/vectorizer/");
+}
+
 }  // namespace waggle::rest

@@ -9,4 +9,7 @@ namespace waggle::rest {
 /// was sent, for signatures and forwarding.
 void resolve_vectorizer_prefix(const route_table& table, http_request& request);
 
+/// Also after the prefix has been resolved.
+bool is_below_vectorizer(const http_request& request);
+
 }  // namespace waggle::rest

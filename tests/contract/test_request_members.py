@@ -1,6 +1,4 @@
-"""A request member that changes which data is read, written or deleted works, or is refused by name."""
-
-import re
+"""A request member works, or is refused by name. test_unknown_input.py has the cases that the schemas generate."""
 
 import pytest
 
@@ -30,17 +28,34 @@ def refused_field(response):
     return response.json()["message"].partition(":")[0]
 
 
-@pytest.mark.parametrize("spelling", ["dryRun", "dry-run", "DRYRUN", "preview"])
-def test_a_dry_run_in_any_spelling_changes_nothing(single, name, spelling):
+@pytest.mark.parametrize("spelling", ["dryRun", "dry-run", "DRYRUN", "is_dry_run", "dry_rnu"])
+def test_a_misspelt_dry_run_is_refused_with_the_right_name(single, name, spelling):
     before = single.points(name)
-    for route, more in (("bulk_update_metadata", {"patch": {"a": 1}}), ("delete_by_filter", {"dry_run": None})):
-        done = single.client.ok(
-            "POST", f"/collections/{name}/vectors/{route}", {"filter": OF_ANN, **more, spelling: True}
-        )
-        assert done["matched"] == 1 and single.points(name) == before
-    empty = single.create()
-    assert Mcp(single.client).use("cleanup_empty_collections", **{spelling: True})["deleted_count"] == 0
-    assert single.points(empty) == {}
+    for route, more in (("bulk_update_metadata", {"patch": {"a": 1}}), ("delete_by_filter", {})):
+        answer = single.client.post(f"/collections/{name}/vectors/{route}", {"filter": OF_ANN, **more, spelling: True})
+        assert answer.json()["message"] == f"{spelling}: is unknown; did you mean 'dry_run'?"
+    assert single.points(name) == before
+
+
+@pytest.mark.parametrize("prefix", ["", "/qdrant", "/vectorizer"])
+@pytest.mark.parametrize("rest, body", [
+    ("?id=ann", None),
+    ("/", None),
+    ("", {"points": ["ann"]}),
+    ("", ["ann"]),
+    ("", "id=ann"),
+    ("", {"collection": "another"}),
+    ("?user_id=11111111-1111-4111-8111-111111111111", None),
+])  # fmt: skip
+def test_a_delete_that_means_less_than_the_collection_is_refused(single, name, prefix, rest, body):
+    assert single.client.request("DELETE", f"{prefix}/collections/{name}{rest}", body).status == 400
+    assert len(single.points(name)) == 2
+
+
+def test_a_point_with_the_id_of_two_dots_can_be_deleted(single, name):
+    single.client.ok("PUT", f"/collections/{name}/points", {"points": [{**POINT, "id": ".."}]})
+    single.client.ok("DELETE", f"/collections/{name}/vectors/%2E%2E")
+    assert sorted(single.points(name)) == ["ann", "bob"]
 
 
 @pytest.mark.parametrize("member", ["new_name", "newCollectionName", "destination", "target_collection"])
@@ -51,42 +66,15 @@ def test_a_restore_into_another_collection_does_not_overwrite_this_one(single, n
     assert refused_field(response) == member and POINT["id"] in single.points(name)
 
 
-def test_every_route_that_writes_has_a_dry_run_or_refuses_it(single):
-    checked = 0
-    for template, operations in single.client.ok("GET", "/openapi.json")["paths"].items():
-        for method, operation in operations.items():
-            if (
-                method == "get"
-                or operation["x-waggle-permission"] in "PAR"
-                or template.startswith(("/qdrant", "/hub/events"))
-            ):
-                continue
-            path = re.sub(r"\{\w+\}", "none", template)
-            response = single.client.request(method.upper(), path + "?dryRun=true")
-            if response.status == 501:
-                continue
-            assert response.status == 400 and "dryRun" in response.text, (method, path)
-            if "requestBody" not in operation:
-                response = single.client.request(method.upper(), path, {"dry_run": True})
-                assert response.status == 400 and "dry_run" in response.text, (method, path)
-            checked += 1
-    assert checked > 60
-
-
-def test_a_filter_under_another_name_filters(single, name):
-    client = single.client
-    for member in ("where", "filters", "query_filter", "Filter"):
-        query = {"vector": [1, 0], member: OF_ANN}
-        assert ids(client.ok("POST", f"/collections/{name}/search", query)) == ["ann"]
-        assert ids(client.ok("POST", "/batch_search", {"collection": name, "queries": [query]})["results"][0]) == [
-            "ann"
-        ]
-        assert ids(Mcp(client).use("search", collection=name, **query)) == ["ann"]
-        assert ids(client.ok("POST", "/semantic_search", {"collection": name, "query": "honey", member: OF_ANN})) == [
-            "ann"
-        ]
-    foreign = client.post(f"/collections/{name}/search", {"vector": [1, 0], "where": {"owner": "ann"}})
-    assert refused_field(foreign).startswith("filter")
+@pytest.mark.parametrize("member", ["where", "filters", "query_filter", "Filter", "metadata", "payload", "user_id"])
+def test_a_filter_under_another_name_is_refused(single, name, member):
+    client, query = single.client, {"vector": [1, 0], member: OF_ANN}
+    assert refused_field(client.post(f"/collections/{name}/search", query)) == member
+    assert refused_field(client.post(f"/collections/{name}/query", query)) == member
+    assert refused_field(client.post("/batch_search", {"collection": name, "queries": [query]})) == f"queries.{member}"
+    assert Mcp(client).fault("search", collection=name, **query)["details"]["field"] == member
+    fault = Mcp(client).fault("batch_search", collection=name, queries=[query])
+    assert fault["details"]["field"] == f"queries.{member}"
 
 
 @pytest.mark.parametrize("field, request_line, body", [
@@ -105,12 +93,15 @@ def test_a_filter_under_another_name_filters(single, name):
     ("collection", "POST /intelligent_search", {"query": "honey"}),
     ("offset", "POST /intelligent_search", {"query": "honey", "collections": [], "offset": 1}),
     ("cross_encoder_reranking", "POST /semantic_search", {"query": "honey", "cross_encoder_reranking": True}),
+    ("k", "POST @/search", {"vector": [1, 0], "limit": 1, "k": 2}),
+    ("limit", "GET @/vectors?limit=1&limit=2", None),
+    ("on_disk", "PUT @", {"on_disk": "true"}),
     ("where", "GET @/vectors?where=x", None),
     ("include_vectors", "GET @/vectors?include_vectors=never", None),
-    ("ttl", "PUT @/points", {"points": [{**POINT, "ttl": 60}]}),
-    ("text", "POST @/vectors", {"vectors": [{**POINT, "text": "lost"}]}),
+    ("points.ttl", "PUT @/points", {"points": [{**POINT, "ttl": 60}]}),
+    ("vectors.text", "POST @/vectors", {"vectors": [{**POINT, "text": "lost"}]}),
     ("overwrite", "POST @/vectors", {"vectors": [POINT], "overwrite": False}),
-    ("publicKey", "POST @/vectors", {"vectors": [{**POINT, "publicKey": "04ab"}]}),
+    ("vectors.public_key", "POST @/vectors", {"vectors": [{**POINT, "public_key": "04ab"}]}),
     ("points", "PUT @/points", {"points": [POINT], "batch": {"ids": [1], "vectors": [[1, 1]]}}),
     ("vector", "POST /insert", {"text": "wax", "vector": [1, 1]}),
     ("expires_at", "PUT @/vectors/ann", {"expires_at": 1}),
@@ -119,18 +110,20 @@ def test_a_filter_under_another_name_filters(single, name):
     ("config.atomic", "POST /insert_vectors", {"vectors": [POINT, {"vector": [1]}], "config": {"atomic": True}}),
     ("config.atomic", "POST /batch_delete", {"ids": ["ann", ""], "config": {"atomic": True}}),
     ("parameters.max_length", "POST /embed", {"text": "wax comb", "parameters": {"max_length": 1}}),
-    ("prefix", "POST /embed", {"text": "wax", "parameters": {"prefix": "query: "}}),
+    ("parameters.prefix", "POST /embed", {"text": "wax", "parameters": {"prefix": "query: "}}),
     ("name", "PUT @", {"name": "other"}),
     ("embedding_provider", "PUT @", {"embedding_provider": "other"}),
     ("replication_factor", "PUT @", {"replication_factor": 5}),
     ("replication_factor", "POST /collections", {"name": "r", "replication_factor": 5}),
     ("dimension", "POST /collections", {"name": "d", "dimension": 3, "config": {"dimension": 4}}),
-    ("vectors", "POST /collections", {"name": "v", "vectors": {"image": {"size": 4}}}),
+    ("vectors.image", "POST /collections", {"name": "v", "vectors": {"image": {"size": 4}}}),
 ])  # fmt: skip
 def test_what_would_be_ignored_is_refused(single, name, field, request_line, body):
     before = single.points(name)
     method, path = request_line.replace("@", f"/collections/{name}").split()
-    assert refused_field(single.client.request(method, path, body and {"collection": name, **body})) == field
+    if body and "@" not in request_line and path not in ("/collections", "/embed"):
+        body = {"collection": name, **body}
+    assert refused_field(single.client.request(method, path, body)) == field
     assert single.points(name) == before
 
 
@@ -142,8 +135,7 @@ def test_tools_refuse_what_they_would_ignore(single, name):
 
 
 @pytest.mark.parametrize("settings", [
-    {"dimensions": 4, "metric_type": "L2"},
-    {"dim": 4, "similarityMetric": "euclidean"},
+    {"dimension": 4, "similarity_metric": "L2"},
     {"vectors": {"size": 4, "distance": "Euclid"}},
     {"config": {"dimension": 4, "metric": "Euclidean"}},
     {"config": {"dimension": 4, "metric": 1}},
@@ -153,28 +145,27 @@ def test_a_collection_gets_the_dimension_and_metric_asked_for(single, settings):
     assert (made["dimension"], made["metric"]) == (4, "Euclidean")
 
 
-def test_harmless_members_and_unset_options_stay_accepted(single, name):
-    client = single.client
-    unset = {
-        "namespace": "",
-        "where": {},
-        "cross_encoder_reranking": False,
-        "group_by": None,
-        "nprobe": 8,
-        "trace": "x",
-    }
-    assert len(client.ok("POST", f"/collections/{name}/search?wait=true", {"vector": [1, 0], **unset})["results"]) == 2
-    point = client.ok("GET", f"/collections/{name}/vectors/ann")
-    client.ok("PUT", f"/collections/{name}/vectors/ann", point)
-    client.ok("PUT", f"/collections/{name}/points?dry_run=false", {"points": [point], "overwrite": True})
-    client.ok("PUT", f"/collections/{name}", client.ok("GET", f"/collections/{name}"))
-    client.ok("DELETE", f"/collections/{name}", "not JSON")
+def test_the_hints_of_other_products_clients_are_accepted(single, name):
+    client, path = single.client, f"/collections/{name}"
+    assert len(ids(client.ok("POST", f"{path}/search", {"vector": [1, 0], "collection": name, "payload": ["a"]}))) == 2
+    text = {"collection": name, "query": "honey", "cross_encoder_reranking": False}
+    assert len(ids(client.ok("POST", "/semantic_search", text))) == 2
+    batch = {"vectors": [{**POINT, "public_key": None}], "config": {"max_batch_size": 9, "parallel_workers": 2}}
+    assert client.ok("POST", f"{path}/vectors?wait=true", batch)["inserted"] == 1
+    point = client.ok("GET", f"{path}/vectors/ann")
+    client.ok("PUT", f"{path}/vectors/ann", point)
+    client.ok("PUT", f"{path}/points", {"points": [point], "wait": True})
+    assert single.points(name)["ann"] == point["payload"]
 
 
-def test_renaming_leaves_payloads_as_they_are(single, name):
+def test_camel_case_is_read_below_vectorizer_and_leaves_payloads_as_they_are(single, name):
     payload = {"dryRun": True, "Payload": {"where": 2**64 - 1}, "ratio": 1.0}
-    single.client.ok("POST", "/insert_vectors", {"collectionName": name, "Vectors": [{**POINT, "Payload": payload}]})
+    body = {"collection": name, "vectors": [{**POINT, "payload": payload, "publicKey": None}]}
+    assert refused_field(single.client.post("/insert_vectors", body)) == "vectors.publicKey"
+    single.client.ok("POST", "/vectorizer/insert_vectors", body)
     assert repr(single.points(name)["new"]) == repr(payload)
+    search = {"collection": name, "query": "honey", "contextFilters": {"owner": "ann"}, "maxResults": 5}
+    assert ids(single.client.ok("POST", "/vectorizer/contextual_search", search)) == ["ann"]
 
 
 def test_context_filters_rank_and_filter_excludes(single, name):
@@ -193,9 +184,8 @@ def test_a_search_within_a_file(single, name):
 
 
 def test_embed_takes_a_dimension(single):
-    vector = single.client.ok(
-        "POST", "/embed", {"text": "wax comb", "model": "bm25", "dimensions": 8, "normalize": True}
-    )["embedding"]
+    body = {"text": "wax comb", "model": "bm25", "dimension": 8, "normalize": True}
+    vector = single.client.ok("POST", "/embed", body)["embedding"]
     assert len(vector) == 8 and sum(x * x for x in vector) == pytest.approx(1)
 
 
@@ -217,23 +207,6 @@ def test_a_batch_counts_all_its_items(single, name):
         answer = Mcp(single.client).use(tool, collection=name, **items)
         assert (answer["count"], answer[done], answer["failed"]) == (2, 1, 1)
     assert Mcp(single.client).use("delete_vector", collection=name, vector_ids=["ann", "none"])["count"] == 1
-
-
-@pytest.mark.parametrize("container", ["options", "config", "params"])
-def test_an_option_in_an_unread_object_is_refused(single, name, container):
-    before, path = single.points(name), f"/collections/{name}"
-    deleted = single.client.post(f"{path}/vectors/delete_by_filter", {"filter": OF_ANN, container: {"dry_run": True}})
-    assert refused_field(deleted) == f"{container}.dry_run" and single.points(name) == before
-    assert "filter" in refused_field(
-        single.client.post(f"{path}/search", {"vector": [1, 0], container: {"filter": OF_ANN}})
-    )
-    single.client.ok("POST", f"{path}/search", {"vector": [1, 0], container: {"nprobe": 8, "filter": None}})
-
-
-@pytest.mark.parametrize("member", ["from", "start", "size", "dense_weight", "semanticRatio"])
-def test_other_products_pages_and_weights_are_refused(single, name, member):
-    body = {"vector": [1, 0], "query": "honey", member: 1}
-    assert refused_field(single.client.post(f"/collections/{name}/hybrid_search", body)) == member
 
 
 def test_metadata_beside_a_payload_is_refused_unless_the_point_was_read(single, name):

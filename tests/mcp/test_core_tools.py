@@ -125,7 +125,8 @@ def test_mistakes_are_results_that_say_what_to_do(core):
     assert [(one["collection"], one["points"]) for one in core.use("list_collections")["collections"]] == [
         ("notes", 25)
     ]
-    assert "colour" in core.use("upsert_points", collection="notes", points=[{"text": "x", "colour": 1}])["warnings"][0]
+    fault = core.fault("upsert_points", collection="notes", points=[{"text": "x", "colour": 1}])
+    assert fault["details"]["field"] == "points.colour"
 
 
 def test_rights_and_tenants(world):

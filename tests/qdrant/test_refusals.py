@@ -43,6 +43,9 @@ REFUSALS = [
     ("POST /points/delete?shard_key=eu", {"filter": {}}, "shard_key"),
     ("POST /points/delete", {"filter": {}, "dryRun": True}, "dryRun"),
     ("POST /points/delete", {"filter": {}, "limit": 1}, "limit"),
+    ("POST /points/delete", {"filter": {}, "user_id": "ann"}, "user_id"),
+    ("POST /points/query", {"query": [1, 0], "user_id": "ann"}, "user_id"),
+    ("PUT /points", {"points": [{**POINT, "title": "lost"}]}, "title"),
     ("POST /points/delete", {"filter": {}, "ids": [1]}, "ids"),
     ("POST /points/delete", {"points": [1, 2], "where": FIRST}, "where"),
     ("DELETE ?dry_run=true", None, "dry_run"),
@@ -94,12 +97,12 @@ def test_refused_by_name_and_without_effect(named, route, body, member):
     assert contents(named) == before
 
 
-def test_harmless_members_are_accepted(named):
-    harmless = {"shard_key": None, "where": {}, "dry_run": False, "collection_name": "docs", "trace": {"filter": 1}}
-    assert named.ids("query?trace=1", {"filter": FIRST, "query_filter": FIRST, **harmless}) == [1]
-    named.ok("POST", f"{DOCS}/points/payload", {"payload": {"shard_key": 1, "where": 2}, "points": [2], **harmless})
-    named.ok("POST", f"{DOCS}/points/delete?dry_run=false", {"filter": FIRST, **harmless})
-    assert named.ids("scroll", harmless) == [2]
+def test_unset_members_are_accepted(named):
+    unset = {"shard_key": None, "of_a_later_client": None}
+    assert named.ids("query", {"filter": FIRST, **unset}) == [1]
+    named.ok("POST", f"{DOCS}/points/payload", {"payload": {"shard_key": 1, "where": 2}, "points": [2], **unset})
+    named.ok("POST", f"{DOCS}/points/delete", {"filter": FIRST, "wait": True, **unset})
+    assert named.ids("scroll", unset) == [2]
     assert named.ok(
         "PATCH", DOCS, {"strict_mode_config": {"enabled": False}, "params": {"write_consistency_factor": 1}}
     )

@@ -41,7 +41,7 @@ const tool* find_tool(std::string_view name) {
   return it == all.end() ? nullptr : &*it;
 }
 
-boost::asio::awaitable<result<std::string>> run_tool(endpoint_context& c, const tool& t, json_value, rest::ignored_members&) {
+boost::asio::awaitable<result<std::string>> run_tool(endpoint_context& c, const tool& t, json_value) {
   if (t.name == "test_error_handling") co_return failure(ec::bad_request, "This tool always fails");
   if (t.name == "test_reconnection") co_await pass(std::chrono::milliseconds(1500));
   if (t.name == "test_trigger_tool_change") {

@@ -11,7 +11,7 @@ namespace waggle::rest {
 inline std::vector<named_schema> with_document_schemas(std::span<const named_schema> others) {
   std::vector<named_schema> all{
       {"NewDocument",
-       "only {id?: Id, text: string, metadata?: object | null, source?: string, hash?: string, syntax?: TextSyntax}"},
+       "{id?: Id, text: string, metadata?: object | null, source?: string, hash?: string, syntax?: TextSyntax}"},
       {"TextSyntax", R"("markdown" | "plain")"},
       {"DocumentPut", R"({id: string, status: "ready" | "pending" | "rejected", changed: boolean, chunks: integer, )"
                       "chunks_to_embed: integer, error?: string, code?: string, warnings?: [string]}"},
@@ -27,12 +27,12 @@ inline std::vector<named_schema> with_document_schemas(std::span<const named_sch
 /// They stand before the routes of single vectors.
 inline std::vector<route_schema> with_document_routes(std::span<const route_schema> others) {
   const std::initializer_list<route_schema> own{
-      {"POST /collections/{name}/documents", "{documents: [DocumentPut]}", "only {documents: [NewDocument]}", ""},
+      {"POST /collections/{name}/documents", "{documents: [DocumentPut]}", "{documents: [NewDocument]}", ""},
       {"GET /collections/{name}/documents", "{documents: [Document], next_cursor?: string}", "",
        "limit?: integer, cursor?: string, source?: string, status?: string"},
       {"PUT /collections/{name}/documents/{id}", "DocumentPut", "NewDocument", ""},
       {"GET /collections/{name}/documents/{id}", "Document", "", "with_text?: boolean, wait_ms?: integer"},
-      {"PATCH /collections/{name}/documents/{id}", "Document", "only {metadata: object}", ""},
+      {"PATCH /collections/{name}/documents/{id}", "Document", "{metadata: object}", ""},
       {"DELETE /collections/{name}/documents/{id}", "{id: string, deleted: boolean}", "", ""},
       {"PUT /collections/{name}/files/{id}", "DocumentPut", "bytes", "source?: string, metadata?: string"},
       {"POST /files/upload",
@@ -49,7 +49,7 @@ inline std::vector<route_schema> with_document_routes(std::span<const route_sche
       {"POST /collections/{name}/reembed",
        R"({collection: string, state: "running" | "completed", total: integer, copied: integer, )"
        "chunks_to_embed: integer, replacement?: string, cursor?: string, stalled?: string}",
-       "only {embedding_provider: string, cursor?: string}", ""},
+       "{embedding_provider: string, cursor?: string}", ""},
   };
   std::vector<route_schema> all(others.begin(), others.end());
   all.insert(std::ranges::find(all, std::string_view("GET /collections/{name}/vectors"), &route_schema::route), own);

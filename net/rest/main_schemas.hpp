@@ -20,7 +20,7 @@ inline std::vector<named_schema> with_main_schemas(std::span<const named_schema>
        "result: {status: string, operation_id: integer}, time: number, ids?: [string], "
        "created_collection?: CreatedCollection, warnings?: [string]}"},
       {"Query",
-       "only {text?: string, vector?: AnyVector, using?: string, sparse?: SparseVector, sparse_using?: string, "
+       "{text?: string, vector?: AnyVector, using?: string, sparse?: SparseVector, sparse_using?: string, "
        "mode?: QueryMode, alpha?: number, filter?: Filter, limit?: integer, offset?: integer, threshold?: number, "
        "rerank?: boolean | Rerank, diversity?: number, group_by?: string, group_size?: integer, "
        "with_payload?: boolean | [string], with_vector?: boolean, ef?: integer, exact?: boolean}"},

@@ -50,14 +50,14 @@ constexpr named_schema named[] = {
     {"BatchOptions", "{atomic?: boolean}"},
     {"CreatedCollection", "{name: string, dimension: integer, metric: string, embedding_provider: string}"},
     {"Batch", "{collection: string, created_collection?: CreatedCollection, success: boolean, operation: string, count: integer, inserted?: integer, updated?: integer, deleted?: integer, failed: integer, total_operations: integer,"
-     " successful_operations: integer, failed_operations: integer, duration_ms: number, errors: [string], results: [BatchItem], warnings?: [string]}"},
+     " successful_operations: integer, failed_operations: integer, duration_ms: number, errors: [string], results: [BatchItem]}"},
     {"BatchItem", "{index: integer, status: string, id?: string, client_id?: string, vector_ids?: [string], vectors_created?: integer, chunked?: boolean, error?: string, error_type?: string}"},
     {"Transferred", "{src: string, dst: string, requested: integer, moved?: integer, copied?: integer, failed: integer, results: [{id: string, status: string, error?: string}]}"},
     {"ByFilter", "{scanned: integer, matched: integer, deleted?: integer, updated?: integer, results: [{id: string, status: string}]}"},
     // searches
     {"Filter", "{must?: any, should?: any, must_not?: any, min_should?: {conditions: [object], min_count: integer}}"},
     {"Hit", "{id: string, score: number, vector?: [number], data?: [number], named_vectors?: object, payload?: object | null, metadata?: object | null}"},
-    {"Found", "{results: [Hit], total: integer, total_results: integer, limit: integer, collection: string, query_type: string, query?: string | null, duration_ms: number, warnings?: [string]}"},
+    {"Found", "{results: [Hit], total: integer, total_results: integer, limit: integer, collection: string, query_type: string, query?: string | null, duration_ms: number}"},
     {"VectorSearch", "{vector|query_vector|embedding: AnyVector, using?: string, rerank?: boolean | Rerank," WAGGLE_SEARCHING "}"},
     {"TextSearch", "{query|text: string, model?: string, keyword_only?: boolean, rerank?: boolean | Rerank," WAGGLE_SEARCHING "}"},
     {"TextHit", "{id: string, score: number, content: string, metadata: object, collection: string, query_used?: string}"},

@@ -63,7 +63,6 @@ class reader {
       return R"({"const":")" + literal + "\"}";
     }
     const auto name = word();
-    if (name == "only" && take('{')) return object().insert(1, R"("additionalProperties":false,)");
     if (name == "any") return "{}";
     if (!name.empty() && std::isupper(static_cast<unsigned char>(name.front())))
       return R"({"$ref":"#/components/schemas/)" + std::string(name) + "\"}";

@@ -2,10 +2,10 @@
 // JSON schemas, written shorter. Pure; any thread.
 //
 //   type    = one {"|" one}
-//   one     = string | integer | number | boolean | null | object | any | "word" | Name | [type] | ["only"] {member, …} | {*: type}
+//   one     = string | integer | number | boolean | null | object | any | "word" | Name | [type] | {member, …} | {*: type}
 //   member  = name {"|" alias} ["?"] ":" type         `?`: may be missing
 //
-// `Name` is a schema of the document. An object may have members that are not named, unless it begins with `only`.
+// `Name` is a schema of the document. A response may have members that are not named; a request may not.
 #include <string>
 #include <string_view>
 

@@ -144,8 +144,6 @@ outcome<exit_code> point_commands::run_upsert(command_context& context) const {
   auto api = context.api();
   const auto done = api.post("/collections/" + encode_segment(common_.collection) + "/points", std::move(body));
   if (!done) return done.error();
-  if (const auto warnings = (*done)["warnings"]; warnings.is_array())
-    for (const auto one : warnings.as_array()) context.io.err << "warning: " << shown(json_value(one)) << '\n';
   if (context.json())
     context.io.out << done->to_text() << '\n';
   else

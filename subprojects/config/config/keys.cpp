@@ -5,6 +5,8 @@
 #include <map>
 #include <set>
 
+#include "base/nearest_name.hpp"
+
 namespace waggle {
 namespace {
 struct key_index {
@@ -35,21 +37,6 @@ struct key_index {
 const key_index& index() {
   static const key_index made;
   return made;
-}
-
-std::size_t edit_distance(std::string_view a, std::string_view b) {
-  std::vector<std::size_t> row(b.size() + 1);
-  for (std::size_t j = 0; j <= b.size(); ++j) row[j] = j;
-  for (std::size_t i = 1; i <= a.size(); ++i) {
-    std::size_t diagonal = row[0];
-    row[0] = i;
-    for (std::size_t j = 1; j <= b.size(); ++j) {
-      const std::size_t above = row[j];
-      row[j] = std::min({above + 1, row[j - 1] + 1, diagonal + (a[i - 1] != b[j - 1])});
-      diagonal = above;
-    }
-  }
-  return row[b.size()];
 }
 
 std::string_view last_part(std::string_view path) {

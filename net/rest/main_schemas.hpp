@@ -18,7 +18,7 @@ inline std::vector<named_schema> with_main_schemas(std::span<const named_schema>
       {"Upserted",
        "{status: string, operation_id: integer, inserted: integer, updated: integer, collection: string, "
        "result: {status: string, operation_id: integer}, time: number, ids?: [string], "
-       "created_collection?: CreatedCollection, warnings?: [string]}"},
+       "created_collection?: CreatedCollection}"},
       {"Query",
        "{text?: string, vector?: AnyVector, using?: string, sparse?: SparseVector, sparse_using?: string, "
        "mode?: QueryMode, alpha?: number, filter?: Filter, limit?: integer, offset?: integer, threshold?: number, "

@@ -52,9 +52,8 @@ def test_a_delete_may_name_only_the_caller(world):
     client, own, other = world.client("acme"), world.users["acme"], world.users["birch"]
     write(client, "acme")
     body = {"collection": "docs", "ids": [1]}
-    assert client.post("/batch_delete", {**body, "user_id": own, "tenant_id": other}).status == 400
+    assert client.post("/batch_delete", {**body, "tenant_id": other}).status == 400
     assert client.delete(f"/collections/docs?user_id={other}").status == 400
-    done = client.ok("POST", "/batch_delete", {**body, "tenant_id": own})
-    assert done["deleted"] == 1 and "warnings" not in done
+    assert client.ok("POST", f"/batch_delete?user_id={own}", body)["deleted"] == 1
     assert world.service().ok("POST", f"/collections/docs/query?user_id={own}", QUERIES[0])["results"]
-    assert "warnings" not in world.service().ok("DELETE", f"/collections/docs?user_id={own}")
+    assert world.service().ok("DELETE", f"/collections/docs?user_id={own}")["success"]

@@ -42,7 +42,7 @@ def fill_with_history(tenant, **options):
 
 
 @pytest.mark.parametrize(
-    "options", [{}, {"on_disk": True}, {"shard_count": 3}], ids=["in memory", "on disk", "three shards"]
+    "options", [{}, {"on_disk": True}, {"sharding": {"shard_count": 3}}], ids=["in memory", "on disk", "three shards"]
 )
 def test_reads_and_usage_are_the_same_in_the_bucket_and_afterwards(start_world, any_bucket, options):
     world = start_world(any_bucket)

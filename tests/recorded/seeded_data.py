@@ -89,7 +89,7 @@ FIXED = ("cosine", "euclid", "dot", "named", "strict", "texts", "model")
 def create(client, name):
     count, kind = 6 if name in SCRATCH else 24, name.removeprefix("w_")
     if kind in ("texts", "model"):
-        provider = {} if name == "texts" else {"embedding_provider": "small"}
+        provider = {"vector_source": "automatic"} if name == "texts" else {"embedding_provider": "small"}
         client.ok("POST", "/collections", {"name": name, "dimension": 64, **provider})
         texts = [
             {"id": str(p["id"]), "text": p["payload"].pop("content"), "metadata": p["payload"]} for p in points(count)

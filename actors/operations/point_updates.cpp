@@ -100,29 +100,40 @@ std::optional<std::string> new_text_of(const point_update& update) {
   return content.empty() ? std::nullopt : std::optional(std::move(content));
 }
 
-/// Where the stored content is a copy of the text fields, an update that changes those brings a new text. Blocking.
-result<void> rejoin_contents(const write_run& run, std::vector<point_update>& updates) {
-  const auto& record = run.reader->record();
-  if (!record.schema()->analysis().fields) return {};
+/// Where the stored content is a copy of the text fields, an update that changes those brings a new text.
+void rejoin_content(const write_run& run, point_update& update, const std::string& stored) {
+  const auto given = update.payload.value_or("");
+  const auto before = content_in(stored);
+  if (!update.keep_content && content_in(given) != before) return;
+  auto text = rejoined_content(run.reader->record(), stored, given);
+  if (!text || text->empty()) return;
+  auto payload = with_joined_content(given, *text, run.c.config.limits.payload_bytes_max);
+  if (payload)
+    update.payload = std::move(*payload);
+  else
+    update.invalid = payload.error();
+  if (*text != before) update.text = std::move(text);
+}
+
+/// Reads the points that get a new payload in one pass, so that those without a text need no read of their own.
+result<void> look_at_contents(const write_run& run, std::vector<point_update>& updates) {
+  std::vector<std::string> ids;
+  std::vector<point_update*> looking;
   for (auto& update : updates) {
-    const auto rejoin = [&](const std::string& /*id*/, std::optional<point_record>& stored) {
-      if (!stored || !update.payload) return true;
-      const auto before = content_in(stored->data.payload);
-      if (!update.keep_content && content_in(*update.payload) != before) return true;
-      auto text = rejoined_content(record, stored->data.payload, *update.payload);
-      if (!text || text->empty()) return true;
-      auto payload = with_joined_content(*update.payload, *text, run.c.config.limits.payload_bytes_max);
-      if (payload)
-        update.payload = std::move(*payload);
-      else
-        update.invalid = payload.error();
-      if (*text != before) update.text = std::move(text);
-      return true;
-    };
     if (update.invalid || update.text || !update.payload) continue;
-    if (auto read = run.reader->get_each({&update.id, 1}, rejoin, false); !read) return read;
+    ids.push_back(update.id);
+    looking.push_back(&update);
   }
-  return {};
+  std::size_t next = 0;
+  const auto look = [&](const std::string& /*id*/, std::optional<point_record>& stored) {
+    auto& update = *looking[next++];
+    if (stored && stored->data.payload.find("\"content\"") != std::string::npos)
+      rejoin_content(run, update, stored->data.payload);
+    else
+      update.keep_content = false;
+    return true;
+  };
+  return run.reader->get_each(ids, look, false);
 }
 
 /// Whether each update makes a new vector from its `text`, which a changed content becomes. Word hashes replace only
@@ -311,7 +322,7 @@ reply<void> update_by_exact_ids(write_run& run, point_updates& change) {
   auto finding = run.c.db.read_disk(run.c.scope, [&]() -> result<chunks_by_text> {
     auto chunked = texts_among(*run.reader, updated_ids(change));
     if (!chunked) return chunked;
-    if (auto joined = rejoin_contents(run, change.items); !joined) return joined.error();
+    if (auto read = look_at_contents(run, change.items); !read) return read.error();
     auto decided = decide_embeddings(*run.reader, change.items, *chunked);
     if (!decided) return decided.error();
     embeds = std::move(*decided);

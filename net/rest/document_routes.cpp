@@ -13,6 +13,7 @@
 #include "base/text_out.hpp"
 #include "net/rest/data_request.hpp"
 #include "net/rest/document_puts.hpp"
+#include "net/rest/item_report.hpp"
 
 namespace waggle::rest {
 namespace {
@@ -93,7 +94,7 @@ answer put_all(document_context& c, const std::string* path_id) {
     w.end_object();
   }
   w.end_array().end_object();
-  co_return json_response(std::move(out));
+  co_return item_report(c.scope, std::move(out));
 }
 
 answer put_documents(document_context& c) { return put_all(c, nullptr); }

@@ -143,7 +143,8 @@ void write_operation(json_writer& w, const route& r) {
     write_content(w, schema.begun, "");
     w.end_object();
   }
-  if (r.function == "batch_search" || schema.answer == "Batch" || schema.answer == "VectorizerBatch" || schema.answer == "Transferred") {
+  constexpr std::string_view item_reports[] = {"Batch", "VectorizerBatch", "Transferred", "{documents: [DocumentPut]}"};
+  if (r.function == "batch_search" || std::ranges::count(item_reports, schema.answer) != 0) {
     w.key("422").begin_object().member("description", "No item has succeeded");
     write_content(w, schema.answer, "");
     w.end_object();

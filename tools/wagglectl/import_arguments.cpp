@@ -55,7 +55,8 @@ void add_field_options(CLI::App& command, import_options& options) {
   command.add_option("--start-id", reader.start_id, "Base for the ids generated for records without one (default 1)")
       ->each([&options](const std::string&) { options.start_id_given = true; });
   command.add_option("--id-prefix", reader.id_prefix, "Put this before every id");
-  command.add_flag("--overwrite", options.overwrite, "Let generated ids replace points that came from another file");
+  command.add_flag("--overwrite", options.overwrite,
+                   "Let records replace others with the same id, and generated ids the points of another file");
 }
 
 void add_table_options(CLI::App& command, reader_options& reader) {
@@ -142,6 +143,7 @@ CLI::App* add_import_command(CLI::App& app, import_options& options) {
       ->check(CLI::Range(1, 64));
   c->add_option("--retries", options.retries, "Maximum retries per request (default 10)")->check(CLI::Range(0, 1000));
   c->add_flag("--sync", options.sync, "Also remove the documents of these folders whose files are gone");
+  c->add_flag("--follow-links", options.follow_links, "Also read links to files outside these folders");
   c->add_option("--source", options.source_name, "Name that stands for the folder's path, so that the folder can move");
   c->add_flag("--no-wait", options.no_wait, "Return when the documents are stored, before they are embedded");
   c->add_option("--sheet", options.reader.sheet, "Sheet of an xlsx file to read as a table (default: the only one)");

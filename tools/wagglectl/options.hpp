@@ -139,6 +139,7 @@ struct import_options {
   std::string rejects_file;
   std::uint64_t limit = 0;  ///< records of this run; 0 = all
   bool sync = false;
+  bool follow_links = false;  ///< also those that lead out of a folder
   bool no_wait = false;
   std::string source_name;  ///< stands for the folder's path in its documents' `source`
 };

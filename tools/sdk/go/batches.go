@@ -153,6 +153,7 @@ func (r batchReply) complete() bool { return r.Results != nil }
 
 // sendBatch returns one row for each of the count items.
 func (c *Client) sendBatch(ctx context.Context, next call, count int) ([]batchRow, *Response, error) {
+	next.reportsItems = true
 	response, err := c.send(ctx, next)
 	body, err := read[batchReply](response, err)
 	if err == nil && len(body.Results) != count {

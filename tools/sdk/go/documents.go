@@ -114,7 +114,7 @@ func (c *Client) PutDocuments(ctx context.Context, collection string, documents 
 	}
 	send := func(items []json.RawMessage, _ []int, requestID string) ([]batchRow, *Response, error) {
 		next := post(path+"/documents", map[string]any{"documents": items})
-		next.requestID = requestID
+		next.requestID, next.reportsItems = requestID, true
 		response, err := c.putWhenThereIsRoom(ctx, collection, next)
 		body, err := read[documentsReply](response, err)
 		if err != nil {

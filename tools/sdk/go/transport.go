@@ -56,6 +56,8 @@ type call struct {
 	unrepeatable   bool
 	// Work that ran out of time would do so again, so DEADLINE_EXCEEDED is not retried.
 	deadlineIsFinal bool
+	// The response reports on each item, also with the status 422, which says that none has succeeded.
+	reportsItems bool
 }
 
 func (c *Client) get(ctx context.Context, target string) (*Response, error) {
@@ -95,7 +97,7 @@ func (c *Client) send(ctx context.Context, next call) (*Response, error) {
 		switch {
 		case err != nil:
 			failure = &Error{Kind: ErrTransport, Message: fmt.Sprintf("no response from %s: %v", base, err), cause: err}
-		case response.Status < 300:
+		case response.Status < 300, next.reportsItems && response.Status == http.StatusUnprocessableEntity:
 			response.deadlineShare = float64(spent) / math.Min(float64(c.settings.timeout), float64(nodeDeadline))
 			return response, nil
 		default:

@@ -32,7 +32,7 @@ outcome<http_response> document_client::send(std::string method, const std::stri
 
 outcome<json_value> document_client::json_of(const outcome<http_response>& response) {
   if (!response) return response.error();
-  if (response->status != 200) return failure_of(*response);
+  if (response->status != 200 && response->status != all_items_rejected) return failure_of(*response);
   const auto root = parser_.parse(response->body);
   if (!root || !root->is_object()) return command_failure(exit_code::failed, "The node's answer is not JSON");
   return *root;

@@ -131,6 +131,11 @@ result<void> document_loader::start_extractor() {
   return started;
 }
 
+bool document_loader::can_read(const source_file& file) const {
+  const auto format = extracted_format(file.path);
+  return has_extractor_ || format.empty() || (format == "html" && options_.format == "documents");
+}
+
 result<std::string> document_loader::hash_of(const source_file& file) const {
   constexpr std::size_t hash_digits = 32;
   const auto input = file_source::open(file.path);

@@ -46,6 +46,8 @@ class document_loader {
 
   /// Before the first file for the extractor. A failure says how to install it.
   result<void> start_extractor();
+  /// HTML needs no extractor if `--format documents` calls it a text.
+  bool can_read(const source_file& file) const;
   /// Of its bytes, and of the options that change what becomes of them.
   result<std::string> hash_of(const source_file& file) const;
   /// `name`: for its `file_path`.

@@ -127,22 +127,19 @@ class document_import {
     return {};
   }
 
-  /// A folder's other documents are imported without it, and so is HTML that was named as a text.
+  /// Without it, a folder's other documents are imported, and the loader rejects these.
   outcome<void> prepare_extractor() {
     const auto needs_it = [](const source_file& file) { return !extracted_format(file.path).empty(); };
     if (std::ranges::none_of(files_, needs_it)) return {};
     const auto started = loader_.start_extractor();
     if (started) return {};
-    std::vector<std::string> left_out;
-    std::erase_if(files_, [&](const source_file& file) {
-      const bool is_text = options_.format == "documents" && extracted_format(file.path) == "html";
-      if (needs_it(file) && !is_text) left_out.push_back(file.name);
-      return needs_it(file) && !is_text;
-    });
-    if (files_.empty())
-      return command_failure(exit_code::usage, "Cannot read " + name_list(left_out), started.error().message);
+    std::vector<std::string> unreadable;
+    for (const auto& file : files_)
+      if (!loader_.can_read(file)) unreadable.push_back(file.name);
+    if (unreadable.size() == files_.size())
+      return command_failure(exit_code::usage, "Cannot read " + name_list(unreadable), started.error().message);
     report_.warnings.push_back(
-        (left_out.empty() ? "HTML is stored with its markup" : "left out: " + name_list(left_out)) + ". " +
+        (unreadable.empty() ? "HTML is stored with its markup" : "cannot read " + name_list(unreadable)) + ". " +
         started.error().message);
     return {};
   }
@@ -165,7 +162,7 @@ class document_import {
     if (!known_.empty()) report_.summary.collection += "; a document replaces the one with its id";
     report_.summary.embeds_texts = collection_->embeds_texts;
     check_text_fields(options_.collection, *collection_, options_.reader.text_fields, report_.warnings);
-    return check_settings(options_, *collection_, "", report_.warnings);
+    return check_settings(options_, *collection_, "");
   }
 
   outcome<void> create_collection() {

@@ -106,6 +106,7 @@ void document_run::take_file(std::uint32_t file) {
   const auto& options = with_.options;
   const auto& from = with_.files[file];
   const auto source = origins_.source_of(from.path);
+  if (!with_.loader.can_read(from)) return reject(file, "it needs the extractor, waggle-extract");
   const auto hash = with_.loader.hash_of(from);
   if (hash) hashes_[file] = *hash;
   if (!is_utf8(source + from.name)) return reject(file, "its path is not UTF-8");

@@ -77,11 +77,12 @@ json_value first_cell(json_value response) {
 class interpreter {
  public:
   /// `source` names the script in errors, and is empty for a terminal.
-  interpreter(command_context& context, bool read_only, cypher_parameters parameters, std::string source)
+  interpreter(command_context& context, const cypher_options& options, cypher_parameters parameters, std::string source)
       : context_(context),
-        session_(context, read_only),
+        session_(context, options.read_only),
         parameters_(std::move(parameters)),
-        source_(std::move(source)) {}
+        source_(std::move(source)),
+        raw_csv_(options.raw_csv) {}
 
   exit_code run(const script_entry& entry) {
     const auto done = entry.is_command() ? run_command(entry.text) : run_statement(entry.text);
@@ -105,7 +106,7 @@ class interpreter {
     }
     if ((*response)["columns"].size() > 0 && std::exchange(printed_, true) && !source_.empty()) io.out << '\n';
     if (context_.global.output == output_form::csv)
-      print_result_csv(io.out, *response, io.out_is_terminal);
+      print_result_csv(io.out, *response, io.out_is_terminal, !raw_csv_);
     else
       print_result_table(io.out, *response);
     io.out.flush();
@@ -183,6 +184,7 @@ class interpreter {
   cypher_session session_;
   cypher_parameters parameters_;
   std::string source_;
+  bool raw_csv_;
   bool printed_ = false;
   bool left_ = false;
 };
@@ -259,7 +261,7 @@ outcome<exit_code> run_cypher(command_context& context, const cypher_options& op
   auto parameters = given_parameters(context.io, options);
   if (!parameters) return parameters.error();
   const auto interpreter_of = [&](std::string source) {
-    return interpreter(context, options.read_only, std::move(*parameters), std::move(source));
+    return interpreter(context, options, std::move(*parameters), std::move(source));
   };
   if (options.statement.value_or("-") != "-") {
     if (trimmed(*options.statement).empty()) return command_failure(exit_code::usage, "The statement is empty");

@@ -32,6 +32,7 @@ void graph_commands::add_cypher(CLI::App& app) {
   cypher_->add_option("--params", options.parameter_object,
                       "Parameters: a JSON object, @FILE, or - for standard input");
   cypher_->add_flag("--read-only", options.read_only, "Refuse statements that write");
+  cypher_->add_flag("--raw-csv", options.raw_csv, "With --output csv, put no ' before strings that look like formulas");
 }
 
 void graph_commands::add_import(CLI::App& graph) {

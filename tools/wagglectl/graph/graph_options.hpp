@@ -15,6 +15,7 @@ struct cypher_options {
   std::vector<std::string> parameters;  ///< NAME=VALUE
   std::string parameter_object;         ///< JSON, "@file" or empty
   bool read_only = false;
+  bool raw_csv = false;
 };
 
 struct graph_import_options {

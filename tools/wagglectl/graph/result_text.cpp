@@ -85,9 +85,17 @@ std::string notation_of(json_value value) {
   return is_path(value) ? path_notation(value) : map_notation(value);
 }
 
-std::string csv_cell(json_value value, bool to_terminal) {
+/// Whether a spreadsheet would evaluate the text of a cell. A negative number is no formula.
+bool is_formula(const std::string& text) {
+  const auto first = text.find_first_not_of(' ');
+  return first != std::string::npos && std::string_view("=+-@\t\r").find(text[first]) != std::string_view::npos &&
+         !json_parser().parse(text);
+}
+
+std::string csv_cell(json_value value, bool to_terminal, bool guards_formulas) {
   if (value.is_null()) return "";
   std::string text = value.is_string() ? std::string(value.as_string()) : value.to_text();
+  if (guards_formulas && value.is_string() && is_formula(text)) text.insert(0, 1, '\'');
   if (to_terminal) text = escape_controls(text);
   // Quotes also mark a string that could be taken for a number or a boolean.
   const bool looks_typed = value.is_string() && (text.empty() || json_parser().parse(text));
@@ -146,11 +154,12 @@ void print_result_table(std::ostream& out, json_value response) {
   print_table(out, {"operator", "details", "rows", "accesses"}, rows);
 }
 
-void print_result_csv(std::ostream& out, json_value response, bool to_terminal) {
+void print_result_csv(std::ostream& out, json_value response, bool to_terminal, bool guards_formulas) {
   if (response["columns"].size() == 0) return;
   const auto print = [&](json_value row) {
     const char* separator = "";
-    for (const auto value : items_of(row)) out << std::exchange(separator, ",") << csv_cell(value, to_terminal);
+    for (const auto value : items_of(row))
+      out << std::exchange(separator, ",") << csv_cell(value, to_terminal, guards_formulas);
     out << '\n';
   };
   print(response["columns"]);

@@ -17,7 +17,7 @@ std::string cypher_text(json_value value);
 /// `response` has the arrays `columns` and `rows`. A result without columns prints nothing.
 void print_result_table(std::ostream& out, json_value response);
 /// RFC 4180. Null is an empty cell, an empty string is `""`, and lists and maps are JSON.
-void print_result_csv(std::ostream& out, json_value response, bool to_terminal);
+void print_result_csv(std::ostream& out, json_value response, bool to_terminal, bool guards_formulas);
 /// Such as "2 rows, 1 node created, 3 ms".
 std::string result_summary(json_value response);
 

@@ -51,19 +51,28 @@ std::string derive_request_id(std::string_view run_id, std::uint64_t index, std:
   return format_uuid(id);
 }
 
-import_batch slice_of(const import_batch& batch, std::size_t first, std::size_t last) {
-  import_batch out;
-  out.what = batch.what;
-  out.body = batch.body.substr(0, batch.offsets.front());
-  for (auto i = first; i < last; ++i) {
+void keep_items(import_batch& batch, const std::function<bool(std::size_t)>& is_kept) {
+  import_batch kept;
+  kept.body = batch.body.substr(0, batch.offsets.front());
+  for (std::size_t i = 0; i < batch.offsets.size(); ++i) {
+    if (!is_kept(i)) continue;
     const auto end = i + 1 < batch.offsets.size() ? batch.offsets[i + 1] - 1 : batch.body.size() - 2;
-    if (i > first) out.body += ',';
-    out.offsets.push_back(out.body.size());
-    out.body.append(batch.body, batch.offsets[i], end - batch.offsets[i]);
-    out.positions.push_back(batch.positions[i]);
-    out.files.push_back(batch.files[i]);
+    if (!kept.offsets.empty()) kept.body += ',';
+    kept.offsets.push_back(kept.body.size());
+    kept.body.append(batch.body, batch.offsets[i], end - batch.offsets[i]);
+    kept.positions.push_back(batch.positions[i]);
+    kept.files.push_back(batch.files[i]);
   }
-  out.body += "]}";
+  batch.body = std::move(kept.body) + "]}";
+  batch.offsets = std::move(kept.offsets);
+  batch.positions = std::move(kept.positions);
+  batch.files = std::move(kept.files);
+  batch.request_id = derive_request_id(batch.request_id, batch.index, batch.body);
+}
+
+import_batch slice_of(const import_batch& batch, std::size_t first, std::size_t last) {
+  import_batch out = batch;
+  keep_items(out, [=](std::size_t i) { return i >= first && i < last; });
   out.request_id = derive_request_id(batch.request_id, first, out.body);
   return out;
 }

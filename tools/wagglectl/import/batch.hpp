@@ -2,6 +2,7 @@
 // Records become request bodies. A batch holds one kind of record (vectors or texts), so that it is one request.
 // Pure; one thread at a time.
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -61,6 +62,8 @@ class batch_builder {
   import_batch batch_;
 };
 
+/// Removes the other items of a batch that has some, and gives it an id of its own.
+void keep_items(import_batch& batch, const std::function<bool(std::size_t)>& is_kept);
 /// The request for the items from `first` to before `last`, with an id of its own.
 import_batch slice_of(const import_batch& batch, std::size_t first, std::size_t last);
 

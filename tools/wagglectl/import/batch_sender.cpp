@@ -74,7 +74,7 @@ outcome<batch_result> batch_sender::send(const import_batch& batch) {
   std::uint32_t retries = 0;
   const auto response = deliver(request, retries);
   if (!response) return response.error();
-  const bool is_taken = response->status >= 200 && response->status <= 299;
+  const bool is_taken = (response->status >= 200 && response->status <= 299) || response->status == all_items_rejected;
   if (!is_taken && !is_refused_by_model(*response)) return failure_of(*response);
   if (is_taken) refused_in_a_row_ = 0;
   auto answer = is_taken ? read_answer(batch, *response) : send_in_halves(batch, failure_of(*response));

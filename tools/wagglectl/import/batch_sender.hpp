@@ -10,6 +10,9 @@
 
 namespace waggle::ctl {
 
+/// A batch in which no item has succeeded gets this status, and the usual report on each item.
+inline constexpr int all_items_rejected = 422;
+
 struct rejected_record {
   std::uint64_t position = 0;
   std::string reason;

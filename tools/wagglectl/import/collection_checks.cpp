@@ -18,7 +18,7 @@ command_failure no_such_collection(const std::string& name) {
 }
 
 outcome<void> check_settings(const import_options& options, const collection_facts& facts,
-                             const std::string& source_metric, std::vector<std::string>& warnings) {
+                             const std::string& source_metric) {
   const std::string name = in_quotes(options.collection);
   if (!options.embedding_provider.empty() && options.embedding_provider != facts.embedding_provider)
     return command_failure(exit_code::conflict,
@@ -29,9 +29,11 @@ outcome<void> check_settings(const import_options& options, const collection_fac
                            "omit --language, or reindex the collection with another text_analysis");
   const std::string& wanted = options.metric.empty() ? source_metric : options.metric;
   if (!wanted.empty() && !facts.metric.empty() && wanted != facts.metric)
-    warnings.push_back(name + " keeps its metric " + facts.metric + ", although " +
-                       (options.metric.empty() ? "the source" : "--metric") + " says " + wanted +
-                       "; only a new collection can have another");
+    return command_failure(exit_code::failed,
+                           name + " has the metric " + facts.metric + ", but " +
+                               (options.metric.empty() ? "the source" : "--metric") + " says " + wanted +
+                               "; nothing was loaded",
+                           "import into a new collection, or accept its metric with --metric " + facts.metric);
   return {};
 }
 

@@ -16,7 +16,7 @@ std::string describe_collection(const std::string& name, const collection_facts&
 command_failure no_such_collection(const std::string& name);
 /// Fails if the options ask for settings that the collection cannot get any more. `source_metric` may be "".
 outcome<void> check_settings(const import_options& options, const collection_facts& facts,
-                             const std::string& source_metric, std::vector<std::string>& warnings);
+                             const std::string& source_metric);
 /// Warns if the collection has other text fields than `named`, or, without those, if it does not search `content`.
 void check_text_fields(const std::string& name, const collection_facts& facts, const weighted_fields& named,
                        std::vector<std::string>& warnings);

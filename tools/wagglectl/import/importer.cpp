@@ -15,6 +15,7 @@
 namespace waggle::ctl {
 namespace {
 constexpr std::size_t records_compared = 16;
+constexpr auto documents_remedy = "import documents by themselves, with --sync";
 
 command_failure usage(std::string text, std::string remedy = {}) {
   return {exit_code::usage, std::move(text), std::move(remedy)};
@@ -29,12 +30,10 @@ outcome<void> importer::find_sources() {
   auto listed = list_sources(options_);
   if (!listed) return usage(listed.error().message);
   sources_ = std::move(*listed);
-  if (!sources_.extracted.empty()) {
+  if (sources_.files.empty()) {
     std::vector<std::string> names;
     for (const auto& file : sources_.extracted) names.push_back(file.name);
-    constexpr auto remedy = "import documents by themselves, with --sync";
-    if (sources_.files.empty()) return usage("Cannot read " + name_list(names) + " as records", remedy);
-    sources_.notes.push_back("left out: " + name_list(names) + "; " + remedy);
+    return usage("Cannot read " + name_list(names) + " as records", documents_remedy);
   }
   const std::string& first = sources_.files.front().path;
   if (!sources_.resumable) {
@@ -159,7 +158,7 @@ outcome<void> importer::plan_collection(const std::deque<source_event>& first, b
   if (metric.empty()) metric = "cosine";
   rejects_zeros_ = metric == "cosine";
   if (!options_.metric.empty() && metric != options_.metric)
-    warnings_.push_back("--metric has no effect: the export declares its vectors, with the metric " + metric);
+    return command_failure(exit_code::failed, "The export declares its vectors, with the metric " + metric + "; nothing was loaded", "omit --metric");
   summary_.collection = in_quotes(options_.collection) + " is new, with the metric " + metric;
   if (!options_.create) summary_.collection = in_quotes(options_.collection) + " does not exist; add --create";
   if (!unreachable_.empty()) summary_.collection = in_quotes(options_.collection) + " was not checked: " + unreachable_;
@@ -184,11 +183,11 @@ outcome<void> importer::check_existing(const std::deque<source_event>& first) {
   const std::string& metric = collection_->metric;
   rejects_zeros_ = metric == "cosine";
   summary_.collection = describe_collection(options_.collection, *collection_);
-  if (auto agreed = check_settings(options_, *collection_, summary_.layout.metric, warnings_); !agreed) return agreed;
+  if (auto agreed = check_settings(options_, *collection_, summary_.layout.metric); !agreed) return agreed;
   if (collection_->points == 0) return {};
   summary_.collection += "; a record replaces the point with its id";
   if (options_.overwrite) return {};
-  if (!options_.start_id_given) guard_.emplace(target_collection(http_client(where_, client_), options_.collection), metric == "cosine");
+  guard_.emplace(target_collection(http_client(where_, client_), options_.collection), metric == "cosine");
   if (resumed_) return {};  // the guard checks each batch
   const auto overlap =
       target_collection(http_client(where_, client_), options_.collection).compare(first, metric == "cosine");
@@ -196,11 +195,12 @@ outcome<void> importer::check_existing(const std::deque<source_event>& first) {
     warnings_.push_back("the points of " + name + " could not be compared with the source: " + overlap.unchecked);
   if (overlap.different == 0) return {};
   const std::string example = in_quotes(overlap.different_id);
-  if (overlap.generated && !options_.start_id_given && overlap.different >= overlap.same)
+  if (overlap.generated && overlap.different >= overlap.same)
     return command_failure(exit_code::conflict,
                            "The records have no ids, and their generated ids, such as " + example +
                                ", belong to other points of " + name + "; nothing was loaded",
                            "add --id-prefix TEXT or --start-id N to keep those points, or --overwrite to replace them");
+  if (overlap.generated) return {};  // the guard rejects those records
   warnings_.push_back("records replace points of " + name + " that have another text or vector, such as " + example +
                       "; if these are not their new versions, --id-prefix keeps them apart");
   return {};
@@ -219,6 +219,7 @@ void importer::settle_texts(const std::deque<source_event>& first) {
 outcome<void> importer::prepare(const import_state& start, bool dry_run) {
   if (auto adapted = adapt_to_collection(); !adapted) return adapted;
   chain_.emplace(sources_, options_.encoding, options_.reader);
+  if (options_.overwrite) chain_->allow_repeats();
   if (auto opened = chain_->open({start.file, start.offset, start.consumed}); !opened) return opened;
   const auto& first =
       chain_->look_ahead(options_.limit ? std::min<std::uint64_t>(options_.limit, records_compared) : records_compared);
@@ -235,6 +236,7 @@ import_ledger::setup importer::ledger_setup() const {
   import_ledger::setup how{state_file_, options_.rejects_file, fingerprint_.size, resumed_, {}, done_bytes_at_start_};
   if (sources_.several)
     for (const auto& file : sources_.files) how.files.push_back(file.path);
+  for (const auto& file : sources_.extracted) how.files.push_back(file.path);
   return how;
 }
 
@@ -269,18 +271,38 @@ command_failure importer::damaged_source(const source_event& event) const {
   return out;
 }
 
+outcome<importer::record_places> importer::reject_collisions(import_ledger& ledger) {
+  record_places places;
+  if (!guard_) return places;
+  const auto colliding = guard_->check();
+  if (!colliding) return colliding.error();
+  for (const auto& record : *colliding) {
+    ledger.reject(record);
+    places.emplace(record.file, record.position);
+  }
+  return places;
+}
+
+void importer::reject_documents(import_ledger& ledger) const {
+  for (std::size_t i = 0; i < sources_.extracted.size(); ++i)
+    ledger.reject({1, std::string("it cannot be read as records; ") + documents_remedy, static_cast<std::uint32_t>(sources_.files.size() + i)});
+}
+
 /// The reader's side. Batches close when full, when the kind of record changes, and at the end.
 void importer::feed(batch_builder& builder, batch_queue& queue, import_ledger& ledger, source_cursor done) {
   source_event event;
   std::uint64_t taken = 0;
   std::uint64_t rejects_waiting = 0;
   const auto hand_over = [&] {
-    if (const auto safe = guard_ ? guard_->check() : outcome<void>(); !safe) {
-      source_failure_ = safe.error();
+    const auto colliding = reject_collisions(ledger);
+    if (!colliding) {
+      source_failure_ = colliding.error();
       return false;
     }
     rejects_waiting = 0;
     auto batch = builder.take(done.offset, done.consumed);
+    if (!colliding->empty()) keep_items(batch, [&](std::size_t i) { return !colliding->contains({batch.files[i], batch.positions[i]}); });
+    batch.rejected_before += colliding->size();
     batch.end_file = done.file;
     batch.done_bytes = done.done_bytes;
     return queue.push(std::move(batch));
@@ -352,6 +374,7 @@ outcome<import_report> importer::run() {
 
   import_ledger ledger(io_, *start, ledger_setup());
   if (auto opened = ledger.open(); !opened) return opened.error();
+  reject_documents(ledger);
   batch_builder builder(options_.collection, start->run_id, options_.batch_records, start->next_batch);
   batch_queue queue(std::size_t{options_.connections} * 2);
   {
@@ -395,6 +418,13 @@ outcome<import_report> importer::check_only() {
   if (auto ready = prepare({}, true); !ready) return ready.error();
   import_ledger ledger(io_, {}, ledger_setup());
   if (auto opened = ledger.open(); !opened) return opened.error();
+  reject_documents(ledger);
+  std::uint64_t collisions = 0;
+  const auto check_collisions = [&] {
+    auto colliding = reject_collisions(ledger);
+    if (colliding) collisions += colliding->size();
+    return colliding;
+  };
   source_event event;
   for (std::uint64_t taken = 0; options_.limit == 0 || taken < options_.limit;) {
     chain_->next(event);
@@ -406,18 +436,18 @@ outcome<import_report> importer::check_only() {
     }
     if (guard_ && is_record(event)) guard_->add(event.record);
     if (guard_ && guard_->full(options_.batch_records))
-      if (const auto safe = guard_->check(); !safe) return safe.error();
+      if (const auto checked = check_collisions(); !checked) return checked.error();
     if (is_record(event))
       ++taken;
     else
       ledger.reject({event.record.position, event.reason, event.record.file});
     ledger.count_checked(is_record(event) ? 1 : 0, event.behind.done_bytes);
   }
-  if (guard_)
-    if (const auto safe = guard_->check(); !safe) return safe.error();
+  if (const auto checked = check_collisions(); !checked) return checked.error();
   if (auto closed = ledger.close(event.what == read_event::end); !closed) return closed.error();
   import_report report = report_of(ledger);
   if (event.what == read_event::failed) return damaged_source(event);
+  report.counts.accepted -= collisions;
   report.dry_run = true;
   report.duration_ms = ms_since(began);
   return report;

@@ -4,6 +4,8 @@
 //   files  ─▶ source_chain  ─▶ batch_builder ─▶ batch_queue ─▶ batch_sender × connections ─▶ node
 //             (caller's thread)                 (bounded)       (a thread each)
 //                   └ rejects ──────────▶ import_ledger ◀──────── acknowledgements, rejects
+#include <set>
+
 #include "tools/wagglectl/api.hpp"
 #include "tools/wagglectl/console.hpp"
 #include "tools/wagglectl/import/batch_queue.hpp"
@@ -67,6 +69,12 @@ class importer {
   void settle_texts(const std::deque<source_event>& first);
   import_ledger::setup ledger_setup() const;
   import_report report_of(const import_ledger& ledger);
+  /// Of records: the file, and the position in it.
+  using record_places = std::set<std::pair<std::uint32_t, std::uint64_t>>;
+  /// Among the records since the last call, those whose generated ids belong to other points.
+  outcome<record_places> reject_collisions(import_ledger& ledger);
+  /// The files that only the extractor reads.
+  void reject_documents(import_ledger& ledger) const;
   void feed(batch_builder& builder, batch_queue& queue, import_ledger& ledger, source_cursor done);
   void drain(batch_queue& queue, import_ledger& ledger);
   command_failure damaged_source(const source_event& event) const;

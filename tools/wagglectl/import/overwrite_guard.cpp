@@ -1,5 +1,7 @@
 #include "tools/wagglectl/import/overwrite_guard.hpp"
 
+#include <algorithm>
+
 #include "tools/wagglectl/import/text_values.hpp"
 
 namespace waggle::ctl {
@@ -11,27 +13,33 @@ void overwrite_guard::add(const import_record& record) {
       record.text.size() + record.payload.size() + record.more.size() + record.vector.size() * sizeof(float);
 }
 
-outcome<void> overwrite_guard::check() {
-  if (pending_.empty()) return {};
+outcome<std::vector<rejected_record>> overwrite_guard::check() {
+  std::vector<rejected_record> rejected;
+  if (pending_.empty()) return rejected;
   pending_bytes_ = 0;
-  const auto overlap = target_.compare_batch(std::exchange(pending_, {}), by_direction_);
+  const auto records = std::exchange(pending_, {});
+  auto overlap = target_.compare_batch(records, by_direction_);
   total_.unchecked = overlap.unchecked;
   if (overlap.different > 0 && overlap.different >= overlap.same)
     return command_failure(exit_code::conflict,
                            "The records have no ids, and their generated ids, such as " +
                                in_quotes(overlap.different_id) + ", belong to other points",
                            "add --id-prefix TEXT or --start-id N to keep those points, or --overwrite to replace them");
-  if (total_.different == 0) total_.different_id = overlap.different_id;
-  total_.different += overlap.different;
   total_.losing_fields += overlap.losing_fields;
-  return {};
+  std::ranges::sort(overlap.different_records);
+  for (const auto index : overlap.different_records) {
+    const import_record& record = records[index];
+    rejected.push_back({record.position,
+                        "its generated id " + in_quotes(record.id) +
+                            " belongs to a point with another text or vector; keep both with --id-prefix, or replace "
+                            "that with --overwrite",
+                        record.file});
+  }
+  return rejected;
 }
 
 std::vector<std::string> overwrite_guard::warnings() const {
   std::vector<std::string> all;
-  if (total_.different > 0)
-    all.push_back("generated ids replace points that have another text or vector: " + std::to_string(total_.different) +
-                  ", such as " + in_quotes(total_.different_id));
   if (total_.losing_fields > 0)
     all.push_back("generated ids replace points with payload fields that the records lack: " +
                   std::to_string(total_.losing_fields));

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "tools/wagglectl/import/batch_sender.hpp"
 #include "tools/wagglectl/import/target_collection.hpp"
 
 namespace waggle::ctl {
@@ -19,9 +20,9 @@ class overwrite_guard {
   void add(const import_record& record);
   /// Whether it holds a batch's worth, in records or in bytes.
   bool full(std::size_t records) const { return pending_.size() >= records || pending_bytes_ >= record_bytes_max; }
-  /// Of the records since the last call. It fails unless most of those that have a point are that point: then the file
-  /// is an edited version of the same one.
-  outcome<void> check();
+  /// Those of the records since the last call that would replace another point. It fails unless most of those that have
+  /// a point are that point: otherwise the source is another file altogether.
+  outcome<std::vector<rejected_record>> check();
   std::vector<std::string> warnings() const;
 
  private:

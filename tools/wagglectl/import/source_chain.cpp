@@ -81,14 +81,17 @@ outcome<void> source_chain::open(const source_cursor& start) {
   return {};
 }
 
-void source_chain::check_repeat(const import_record& record) {
-  constexpr std::size_t remembered_max = 100'000;
+void source_chain::check_repeat(source_event& event) {
+  const import_record& record = event.record;
   if (record.generated_id && layout_.id.empty()) return;
-  const std::size_t hash = std::hash<std::string>()(record.id);
-  if (id_hashes_.contains(hash))
+  if (id_hashes_.insert(std::hash<std::string>()(record.id)).second) return;
+  if (allows_repeats_) {
     add_warning("an earlier record has the same id, so only one of them is kept", {1, record.file, record.position});
-  else if (id_hashes_.size() < remembered_max)
-    id_hashes_.insert(hash);
+    return;
+  }
+  event.what = read_event::reject;
+  event.reason = "an earlier record has its id " + in_quotes(record.id) +
+                 "; choose unique ids with --id-field, or let records replace each other with --overwrite";
 }
 
 void source_chain::read(source_event& out) {
@@ -112,7 +115,7 @@ void source_chain::read(source_event& out) {
     out.record.position = reader.position();
     out.behind = {file_, reader.offset(), reader.consumed(), bytes_before_ + current_->done_bytes()};
     if (out.what == read_event::record)
-      check_repeat(out.record);
+      check_repeat(out);
     else
       out.reason = reader.reason();
     return;

@@ -1,11 +1,11 @@
 #pragma once
 // All files of an import as one stream of records, with one file open at a time. One thread at a time.
+#include <boost/unordered/unordered_flat_set.hpp>
 #include <cstdint>
 #include <deque>
 #include <map>
 #include <memory>
 #include <string>
-#include <unordered_set>
 #include <utility>
 #include <vector>
 
@@ -33,6 +33,8 @@ class source_chain {
   /// `sources` must outlive this.
   source_chain(const source_list& sources, std::string encoding, reader_options options);
 
+  /// Before any record is read. Otherwise a record that has the id of an earlier one is rejected.
+  void allow_repeats() { allows_repeats_ = true; }
   /// Opens the first file that can be read, and decides the layout.
   outcome<void> open(const source_cursor& start);
   /// The events up to so many records, which next() gives again.
@@ -60,7 +62,7 @@ class source_chain {
   void close_file();
   void compare_layout();
   void read(source_event& out);
-  void check_repeat(const import_record& record);
+  void check_repeat(source_event& event);
   void fit_text(import_record& record);
   void add_warning(const std::string& what, const tally& times);
 
@@ -78,7 +80,8 @@ class source_chain {
   source_format format_ = source_format::documents;
   std::deque<source_event> ahead_;
   std::map<std::string, tally> warnings_;
-  std::unordered_set<std::size_t> id_hashes_;
+  bool allows_repeats_ = false;
+  boost::unordered_flat_set<std::size_t> id_hashes_;
 };
 
 }  // namespace waggle::ctl

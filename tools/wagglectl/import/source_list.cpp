@@ -56,6 +56,15 @@ result<std::vector<fs::path>> files_below(const fs::path& folder) {
   return files;
 }
 
+/// Whether a link leads the path out of `root`.
+bool leaves_folder(const fs::path& path, const fs::path& root) {
+  std::error_code error;
+  const auto target = fs::canonical(path, error);
+  if (error) return false;
+  const auto inside = target.lexically_relative(fs::canonical(root.empty() ? "." : root, error));
+  return error || inside.empty() || *inside.begin() == "..";
+}
+
 std::vector<fs::path> plain_glob(const std::string& pattern) {
   glob_t found{};
   std::vector<fs::path> paths;
@@ -126,6 +135,10 @@ class source_lister {
     if (options_.format == "auto") sort_out_word_vectors();
     const std::string skipped = std::to_string(skipped_.size()) + (skipped_.size() == 1 ? " file" : " files") +
                                 " of other formats (" + name_list(skipped_) + ")";
+    const std::string links = "links out of the folder (" + name_list(links_) + "); --follow-links reads them";
+    if (list_.files.empty() && list_.extracted.empty() && !links_.empty())
+      return failure(ec::validation_error, "There is nothing to import in " + first + " but " + links);
+    if (!links_.empty()) list_.notes.push_back("left out: " + links);
     if (list_.files.empty() && list_.extracted.empty())
       return failure(ec::validation_error,
                      "There is nothing to import in " + first +
@@ -211,10 +224,11 @@ class source_lister {
         return failure(ec::io_error, "Cannot open " + argument + ": No such file or directory");
       return add_path(argument, is_folder(argument) ? fs::path(argument) : fs::path(argument).parent_path());
     }
-    const auto paths = expand_glob(argument);
+    auto paths = expand_glob(argument);
     if (!paths) return paths.error();
     if (paths->empty()) return failure(ec::io_error, "No file matches " + argument);
     const fs::path root = fs::path(argument.substr(0, argument.find_first_of("*?["))).parent_path();
+    skip_links_out(*paths, root);
     for (const auto& path : *paths)
       if (auto added = add_path(path, root); !added) return added;
     return {};
@@ -226,8 +240,9 @@ class source_lister {
       add_file(path, root, options_.format != "auto" || format_by_ending(path.string()).has_value());
       return {};
     }
-    const auto files = files_below(path);
+    auto files = files_below(path);
     if (!files) return files.error();
+    skip_links_out(*files, root);
     auto wanted = format_by_name(options_.format);
     if (wanted == source_format::tsv || wanted == source_format::postgres) wanted = source_format::csv;
     if (!wanted && options_.sync) wanted = source_format::documents;
@@ -241,6 +256,16 @@ class source_lister {
       if (!has_documents || !add_extracted(file, root))
         add_file(file, root, wanted && format_by_ending(file.string()) == wanted);
     return {};
+  }
+
+  /// Whoever may write to a folder must not be able to publish any file that the importing user can read.
+  void skip_links_out(std::vector<fs::path>& paths, const fs::path& root) {
+    if (options_.follow_links) return;
+    std::erase_if(paths, [&](const fs::path& path) {
+      if (!leaves_folder(path, root)) return false;
+      links_.push_back(file_at(path, root, "").name);
+      return true;
+    });
   }
 
   /// False if the file is not for the extractor.
@@ -264,7 +289,7 @@ class source_lister {
 
   const import_options& options_;
   source_list list_;
-  std::vector<std::string> skipped_;
+  std::vector<std::string> skipped_, links_;
 };
 
 }  // namespace

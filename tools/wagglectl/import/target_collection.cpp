@@ -249,8 +249,9 @@ id_overlap target_collection::compare_batch(const std::vector<import_record>& re
     if (holds_record(point, record, by_direction)) {
       ++overlap.same;
       if (has_other_fields(point, record, parser)) ++overlap.losing_fields;
-    } else if (overlap.different++ == 0) {
-      overlap.different_id = record.id;
+    } else {
+      if (overlap.different++ == 0) overlap.different_id = record.id;
+      overlap.different_records.push_back(static_cast<std::size_t>(&record - records.data()));
     }
   }
   return overlap;

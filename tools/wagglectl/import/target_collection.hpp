@@ -51,10 +51,11 @@ std::string wanted_analysis(const std::string& language, const weighted_fields& 
 struct id_overlap {
   std::size_t same = 0;  ///< the point has the record's text or vector
   std::size_t different = 0;
-  std::size_t losing_fields = 0;  ///< of `same`: the point has payload fields that the record lacks
-  std::string different_id;       ///< the first
-  bool generated = false;         ///< that id was made from a position
-  std::string unchecked;          ///< why the node did not tell, or ""
+  std::size_t losing_fields = 0;               ///< of `same`: the point has payload fields that the record lacks
+  std::string different_id;                    ///< the first
+  bool generated = false;                      ///< that id was made from a position
+  std::vector<std::size_t> different_records;  ///< indexes into a compared batch
+  std::string unchecked;                       ///< why the node did not tell, or ""
 };
 
 /// "dot" for the node's "dot_product", and so on.

@@ -116,7 +116,7 @@ internal sealed class BatchWriter(WaggleClient client, string path, string membe
         for (var tried = 0; ; tried++)
         {
             var part = _batch.GetRange(0, cuts[tried].Count);
-            var call = new Call(HttpMethod.Post, path, Body(part), partId);
+            var call = new Call(HttpMethod.Post, path, Body(part), partId) { ReportsItems = member != "points" };
             try
             {
                 var sending = member == "documents" ? client.PutWhenThereIsRoomAsync(collection, call, cancellationToken) : client.SendAsync(call, cancellationToken);

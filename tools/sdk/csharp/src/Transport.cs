@@ -51,7 +51,7 @@ internal sealed class Transport : IDisposable
             try
             {
                 var response = await AttemptAsync(_endpoints[endpoint], call, options, cancellationToken).ConfigureAwait(false);
-                if (response.Status < 300)
+                if (response.Status < 300 || (call.ReportsItems && response.Status == 422))
                 {
                     response.DeadlineShare = spent.Elapsed / (options.Timeout < NodeDeadline ? options.Timeout : NodeDeadline);
                     return response;

@@ -185,7 +185,7 @@ public sealed partial class WaggleClient : IDisposable
         // As objects, the queries are sent with all their properties, so that none is dropped unseen.
         foreach (var batch in queries.Cast<object>().Chunk(MaxBatchQueries))
         {
-            var call = Call.Post("/batch_search", new { collection = Wire.Exact(collection), queries = batch });
+            var call = Call.Post("/batch_search", new { collection = Wire.Exact(collection), queries = batch }) with { ReportsItems = true };
             var response = await SendAsync(call, cancellationToken).ConfigureAwait(false);
             foreach (var row in Row.AllOf(response, batch.Length))
             {

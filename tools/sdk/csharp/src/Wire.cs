@@ -74,6 +74,9 @@ internal sealed record Call(HttpMethod Method, string Target, byte[]? Body = nul
     /// <summary>Work that ran out of time would do so again, so DEADLINE_EXCEEDED is not retried.</summary>
     public bool DeadlineIsFinal { get; init; }
 
+    /// <summary>The response reports on each item, also with the status 422, which says that none has succeeded.</summary>
+    public bool ReportsItems { get; init; }
+
     public static Call Get(string target) => new(HttpMethod.Get, target);
 
     public static Call Post(string target, object body, string? requestId = null) => new(HttpMethod.Post, target, Wire.Encode(body), requestId);

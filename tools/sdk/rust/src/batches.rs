@@ -142,7 +142,7 @@ impl Write<'_> {
         let route = Route { is_text: &is_text, deletes: member == "ids", ..Route::PLAIN };
         self.send_batches(items, route, &|items, indexes, request_id| {
             let body = [opening.as_bytes(), items, b"]}"].concat();
-            let call = Call { body, request_id: Some(request_id), ..Call::new(Method::POST, path) };
+            let call = Call { body, request_id: Some(request_id), ..Call::new(Method::POST, path) }.reporting_items();
             let response = client.send(call)?;
             Ok((rows(&response, indexes.len())?, response))
         })

@@ -209,7 +209,7 @@ impl Write<'_> {
         let route = Route { max_bytes: MAX_BATCH_BYTES, ..Route::PLAIN };
         self.send_batches(items, route, &|items, indexes, request_id| {
             let body = [br#"{"documents":["#.as_slice(), items, b"]}"].concat();
-            let call = Call { body, request_id: Some(request_id), ..Call::new(Method::POST, &path) };
+            let call = Call { body, request_id: Some(request_id), ..Call::new(Method::POST, &path) }.reporting_items();
             let response = client.put_when_there_is_room(collection, &call)?;
             let PutReply { documents } = response.json()?;
             if documents.len() != indexes.len() {

@@ -68,7 +68,9 @@ impl Client {
             spent += began.elapsed();
             let deadline_share = spent.div_duration_f64(options.timeout.min(NODE_DEADLINE));
             let (mut error, may_have_run) = match outcome {
-                Ok(response) if response.status < 300 => return Ok(Response { deadline_share, ..response }),
+                Ok(response) if call.is_answered_by(response.status) => {
+                    return Ok(Response { deadline_share, ..response });
+                }
                 Ok(response) => (Error::of_response(&response), response.status >= 500 && response.status != 501),
                 Err(cause @ ureq::Error::Http(_)) => {
                     return Err(Error::argument(format!("the request cannot be sent: {cause}")));

@@ -152,7 +152,7 @@ impl Client {
         let (mut results, mut failures) = (Vec::new(), Vec::new());
         for batch in queries.chunks(MAX_BATCH_QUERIES) {
             let body = Body { collection, queries: batch.iter().map(compact).collect() };
-            let response = self.send(Call::post("/batch_search", &body)?)?;
+            let response = self.send(Call::post("/batch_search", &body)?.reporting_items())?;
             for row in rows(&response, batch.len())? {
                 if row.status == "ok" {
                     results.push(Some(SearchResult { hits: row.results, staleness_ms: response.staleness_ms() }));

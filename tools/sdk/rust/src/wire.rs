@@ -22,6 +22,8 @@ pub(crate) struct Call {
     pub idempotent: bool,
     /// Work that ran out of time would do so again, so DEADLINE_EXCEEDED is not retried.
     pub deadline_is_final: bool,
+    /// The response reports on each item, also with the status 422, which says that none has succeeded.
+    pub reports_items: bool,
 }
 
 impl Call {
@@ -35,7 +37,16 @@ impl Call {
             request_id: None,
             idempotent: true,
             deadline_is_final: false,
+            reports_items: false,
         }
+    }
+
+    pub fn reporting_items(self) -> Self {
+        Self { reports_items: true, ..self }
+    }
+
+    pub fn is_answered_by(&self, status: u16) -> bool {
+        status < 300 || (self.reports_items && status == 422)
     }
 
     pub fn get(target: impl Into<String>) -> Self {

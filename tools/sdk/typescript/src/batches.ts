@@ -82,7 +82,7 @@ export async function writeBatches(
     isText: () => target === "/insert_texts",
     send(batch, requestId) {
       const body = `{"collection":${encode(collection)},"${MEMBERS[target]}":[${[...batch.values()].join(",")}]}`;
-      return send({ method: "POST", target, body, requestId });
+      return send({ method: "POST", target, body, requestId, reportsItems: true });
     },
     read: (batch, response) => itemRows(response, batch.size),
   });

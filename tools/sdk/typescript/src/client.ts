@@ -165,7 +165,8 @@ export class Client {
     const failures: models.ItemFailure[] = [];
     for (let start = 0; start < queries.length; start += BATCH_QUERIES_MAX) {
       const batch = queries.slice(start, start + BATCH_QUERIES_MAX).map(queryBody);
-      const response = await this.#read("/batch_search", { collection, queries: batch });
+      const body = wire.encode({ collection, queries: batch });
+      const response = await this.#send({ method: "POST", target: "/batch_search", body, reportsItems: true });
       for (const row of itemRows(response, batch.length)) {
         const ok = row.status === "ok";
         if (!ok) failures.push({ index: results.length, code: null, message: row.error });

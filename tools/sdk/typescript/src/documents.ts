@@ -57,7 +57,8 @@ export class Documents {
       bytesMax: BATCH_BYTES_MAX,
       send: (batch, requestId) => {
         const body = `{"documents":[${[...batch.values()].join(",")}]}`;
-        return this.#putWhenThereIsRoom({ method: "POST", target: `${this.#path}/documents`, body, requestId });
+        const target = `${this.#path}/documents`;
+        return this.#putWhenThereIsRoom({ method: "POST", target, body, requestId, reportsItems: true });
       },
       read: (batch, response) =>
         itemRows(response, batch.size, "documents").map((row) =>

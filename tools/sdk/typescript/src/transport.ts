@@ -37,6 +37,8 @@ export interface Call {
   idempotent?: boolean;
   /** Work that ran out of time would do so again, so DEADLINE_EXCEEDED is not retried. */
   deadlineIsFinal?: boolean;
+  /** The response reports on each item, also with the status 422, which says that none has succeeded. */
+  reportsItems?: boolean;
   headers?: Record<string, string>;
 }
 
@@ -198,7 +200,7 @@ export async function send(call: Call, options: ClientOptions, endpoints: Endpoi
     try {
       const response = await attempt(url + call.target, init, timeoutMs, signal);
       response.deadlineShare = (spentMs + performance.now() - began) / Math.min(timeoutMs, NODE_DEADLINE_MS);
-      if (response.status < 300) return response;
+      if (response.status < 300 || (call.reportsItems && response.status === 422)) return response;
       error = errorOf(response);
       mayHaveRun = response.status >= 500 && response.status !== 501;
     } catch (cause) {

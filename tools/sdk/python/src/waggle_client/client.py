@@ -207,7 +207,7 @@ class Client(_Base):
                 wait = attempts.after_no_response(cause, connected=not isinstance(cause, _NOT_CONNECTED))
             else:
                 response = Response(answer.status_code, dict(answer.headers), answer.content, attempts.deadline_share)
-                if response.status < 300:
+                if call.is_answered_by(response.status):
                     return response
                 wait = attempts.after_response(response)
             time.sleep(wait)
@@ -309,7 +309,7 @@ class AsyncClient(_Base):
                 wait = attempts.after_no_response(cause, connected=not isinstance(cause, _NOT_CONNECTED))
             else:
                 response = Response(answer.status_code, dict(answer.headers), answer.content, attempts.deadline_share)
-                if response.status < 300:
+                if call.is_answered_by(response.status):
                     return response
                 wait = attempts.after_response(response)
             await asyncio.sleep(wait)

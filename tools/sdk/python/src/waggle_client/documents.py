@@ -129,7 +129,7 @@ def put_documents(
     path = f"{collection_path(collection)}/documents"
 
     def send(batch: Batch, batch_id: str) -> Plan[Response]:
-        call = Call("POST", path, b'{"documents":[%b]}' % b",".join(batch.values()), batch_id)
+        call = Call("POST", path, b'{"documents":[%b]}' % b",".join(batch.values()), batch_id, reports_items=True)
         return _put_when_there_is_room(settings, collection, call)
 
     def read(batch: Batch, response: Response) -> list[dict[str, Any]]:

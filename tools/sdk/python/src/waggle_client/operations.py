@@ -126,7 +126,7 @@ def write_batches(
 
     def send(batch: Batch, batch_id: str) -> Plan[Response]:
         body = b'{"collection":%b,"%b":[%b]}' % (encode(collection), member.encode(), b",".join(batch.values()))
-        return (yield Call("POST", path, body, batch_id))
+        return (yield Call("POST", path, body, batch_id, reports_items=True))
 
     def read(batch: Batch, response: Response) -> list[dict[str, Any]]:
         return item_rows(response, len(batch))
@@ -349,7 +349,8 @@ def search_batch(collection: str, queries: Sequence[Query]) -> Plan[list[SearchR
     failures: list[ItemFailure] = []
     for start in range(0, len(queries), _BATCH_QUERIES_MAX):
         batch = [_query(query) for query in queries[start : start + _BATCH_QUERIES_MAX]]
-        response = yield Call("POST", "/batch_search", encode({"collection": collection, "queries": batch}))
+        body = encode({"collection": collection, "queries": batch})
+        response = yield Call("POST", "/batch_search", body, reports_items=True)
         for row in item_rows(response, len(batch)):
             if row["status"] == "ok":
                 results.append(SearchResult([read_hit(hit) for hit in row["results"]], response.staleness_ms))

@@ -31,6 +31,11 @@ class Call:
     headers: Mapping[str, str] = field(default_factory=dict)
     #: Work that ran out of time would do so again, so DEADLINE_EXCEEDED is not retried.
     deadline_is_final: bool = False
+    #: The response reports on each item, also with the status 422, which says that none has succeeded.
+    reports_items: bool = False
+
+    def is_answered_by(self, status: int) -> bool:
+        return status < 300 or (self.reports_items and status == 422)
 
 
 @dataclass(frozen=True)

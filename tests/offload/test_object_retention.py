@@ -3,7 +3,9 @@
 import shutil
 import time
 
+from bucket_proxy import LEASE
 from cluster_nodes import Cluster
+from node import REPOSITORY
 from offload_world import when_served
 from operator_commands import wagglectl
 
@@ -56,6 +58,24 @@ def test_a_copy_of_the_data_directory_leaves_the_object_to_the_original(start_wo
     time.sleep(retention + SWEEPS_SECONDS)
     assert tenant.tier() == "bucket" and tenant.points() == before
     world.wait_until_bucket_is_empty()
+
+
+def test_the_format_of_a_lease(world):
+    tenant, files = world.tenant(), world.bucket.server.objects
+    tenant.fill()
+    tenant.offload()
+    (name,) = world.bucket.objects()
+    Cluster.wait_until(lambda: name + LEASE in files)
+    assert abs(int(files[name + LEASE]) / 1000 - time.time()) < 60
+    world.node.settings["offload.retention_seconds"] = 3600
+    world.node.restart()
+    tenant.move("onload")
+    world.node.settings["offload.retention_seconds"] = 1
+    for lease in (b"v2", (REPOSITORY / "tests/golden/offload_lease_v1.txt").read_bytes()):
+        files[name + LEASE] = lease
+        world.node.restart()
+        time.sleep(SWEEPS_SECONDS)
+        assert name in files
 
 
 def test_an_erasure_does_not_wait_for_the_retention(start_world, mock_bucket):

@@ -330,6 +330,42 @@ TEST_CASE("past: it is no storage of the tenant's, and goes with the tenant") {
   CHECK(kept(world, who) == kept_history{});
 }
 
+TEST_CASE("past: the time of a late change is copied with its tenant, is in no digest, and ends with the change") {
+  constexpr std::int64_t start_ms = 1700000000000, day_ms = 86'400'000;
+  machine_world world;
+  const auto who = owner(1);
+  const auto docs = make(world, who, "docs");
+  const auto enter_at = [&](std::int64_t time_ms, collection_id collection, operation what) {
+    auto one = entry(who, collection, std::move(what));
+    one.time_ms = time_ms;
+    REQUIRE(world.one(std::move(one)).code == ec::ok);
+  };
+  enter_at(start_ms, {}, set_policy({1000, 0}));
+  enter_at(start_ms + day_ms, docs, upsert({make_point("ahead", 1)}));
+  enter_at(start_ms + 2000, docs, upsert({make_point("late", 1)}));
+  enter_at(start_ms + day_ms - 1000, docs, upsert({make_point("nearly on time", 1)}));
+
+  std::string copied;
+  const auto copy = [&copied](std::string_view key, std::string_view value) {
+    if (key[tenant_keyspace::prefix_bytes - 1] == 'T') copied.append(key).append(value);
+    return true;
+  };
+  REQUIRE(scan_group(world.kv(), nullptr, kv_family::points, "", {}, 1, copy).has_value());
+  REQUIRE(copied == bytes_of(WAGGLE_GOLDEN_DIR "/accepted_time_v1.bin"));
+
+  SUBCASE("a replica without the record has the same digest") {
+    const auto digest = [&world] { return digest_of_group(world.kv(), nullptr, {}, 1, [] { return false; }).value(); };
+    const auto with_record = digest();
+    kv_batch batch;
+    batch.erase(kv_family::points, copied.substr(0, copied.size() - sizeof(std::int64_t)));
+    REQUIRE(world.kv().write(batch, kv_sync::no).has_value());
+    CHECK(digest() == with_record);
+  }
+  SUBCASE("forgotten") { enter_at(start_ms + 2 * day_ms, {}, set_policy({1000, 0})); }
+  SUBCASE("erased") { enter_at(start_ms + 3000, {}, erase_tenant_op{}); }
+  CHECK(count_of(world.kv(), who, "T") == 0);
+}
+
 TEST_CASE("past: records have the bytes that are documented") {
   const kept_history now{86'400'000, 300, 1700000000123, 1700000000456, 7, 9, 1700000000124, 70002};
   past_change change{301, 1700000000124, 70, {{collection_id(3), shard_id(1), {{"a", seq_no(300)}}}}, {collection_id(4)}, {collection_id(5)}};

@@ -21,13 +21,3 @@ server:
 logging:
   level: info
   format: text
-
-# Safer than the defaults. With a signing secret, HiveHub must sign every service request, with version 2.
-hub:
-  signing:
-    accept_v1: false
-    accept_unsigned: false
-
-# The MCP permission reads the graph, but does not write to it.
-mcp:
-  graph_writes: false

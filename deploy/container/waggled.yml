@@ -11,13 +11,3 @@ server:
 # Unless WAGGLE_AUTH__ROOT_PASSWORD is set, the first start writes a password to /var/lib/waggle/_node/.root_credentials.
 auth:
   enabled: true
-
-# Safer than the defaults. With a signing secret, HiveHub must sign every service request, with version 2.
-hub:
-  signing:
-    accept_v1: false
-    accept_unsigned: false
-
-# The MCP permission reads the graph, but does not write to it.
-mcp:
-  graph_writes: false

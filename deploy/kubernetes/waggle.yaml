@@ -64,16 +64,10 @@ data:
       node_id: ${POD_NAME}
       zone: ${POD_TOPOLOGY_ZONE:-}
     data_dir: /var/lib/waggle
-    hub:
-      signing:
-        accept_unsigned: false
-        accept_v1: false
     include:
     - peers.yml
     logging:
       format: json
-    mcp:
-      graph_writes: false
     server:
       drain_seconds: 30
       host: 0.0.0.0

@@ -12,6 +12,7 @@ class cluster_keeper;
 class cluster_roll;
 class disk_reclaimer;
 class scrubber;
+class hub_api;
 class hub_events;
 class identity_book;
 class limits_source;
@@ -74,6 +75,7 @@ struct tenant_admin_route_services {
   backup_service* backups;  ///< null without backup.enabled
   const standing_book& standings;
   const identity_book* identities;  ///< null without auth.enabled
+  hub_api* hub;                     ///< null without HiveHub
 };
 using tenant_admin_context = context_with<tenant_admin_route_services>;
 extern const route_group<tenant_admin_context> tenant_admin_routes;

@@ -220,6 +220,12 @@ boost::asio::awaitable<http_response> pipeline::answer_once(http_request& reques
     if (!who && !may_be_nobody) co_return refuse(who.error(), request, match, outcome);
     if (who) outcome.who = *who;
   }
+  // With a scrape token the metrics are not public, in any mode.
+  if (match.found && match.found->function == "metrics" && !config_.metrics.scrape_token.empty() && !config_.cluster.enabled) {
+    if (!outcome.who || (!door_.mandatory() && !scrape_token_.owner_of(request, door_)))
+      co_return refuse(failure(ec::auth_missing_key, "The metrics need metrics.scrape_token as a Bearer token"), request, match, outcome);
+    if (auto may = check_rights(outcome.who->may, 'O', "metrics", true); !may) co_return refuse(may.error(), request, match, outcome);
+  }
   static const auto nobody = std::make_shared<const principal>();
   principal_ptr as = outcome.who ? outcome.who : nobody;
   auto answer = co_await answer_as(std::move(as), request, encoded, match, outcome);

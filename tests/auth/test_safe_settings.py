@@ -1,49 +1,56 @@
-"""The settings whose released default is unsafe: `doctor` names them, and the shipped configurations change them."""
-
-import base64
+"""The defaults are the safe ones, and a node is not open where its configuration or its data say otherwise."""
 
 import pytest
-import yaml
 
 from cluster_world import INBOUND_SECRET
 from mcp_client import Mcp
-from node import REPOSITORY
-from operator_commands import doctor
+from node import NodeFailed
 
-SAFE = {"hub.signing.accept_v1": "false", "hub.signing.accept_unsigned": "false", "mcp.graph_writes": "false"}
-BYTES_32 = base64.b64encode(bytes(range(32))).decode()
-
-
-def test_doctor_names_unsafe_defaults(make_world, hub):
-    world = make_world({**hub.environment, "HIVEHUB_INBOUND_SERVICE_SECRET": INBOUND_SECRET}, **hub.settings()).start()
-
-    def named():
-        findings = doctor(world.node, world.token(), "settings")
-        assert all(finding["result"] == "warning" for finding in findings)
-        return {finding["detail"].split(":")[0] for finding in findings}
-
-    assert named() == {"hub.signing.secrets", "hub.entitlement.public_key", "mcp.graph_writes"}
-    world.node.environment["HIVEHUB_SIGNING_SECRET"] = BYTES_32
-    world.node.restart()
-    assert named() == {*SAFE, "hub.entitlement.public_key"}
-    world.node.settings |= {**SAFE, "hub.entitlement.public_key": BYTES_32}
-    world.node.restart()
-    assert named() == set()
+SCRAPE_TOKEN = "scrape-token-of-the-tests"
+METRICS = ("/metrics", "/prometheus/metrics", "/qdrant/metrics")
 
 
-@pytest.mark.parametrize(
-    "file", ["config/waggled.yml", "config/local-auth.yml", "container/waggled.yml", "kubernetes/waggle.yaml"]
-)
-def test_shipped_configurations_are_safe(file):
-    documents = list(yaml.safe_load_all((REPOSITORY / "deploy" / file).read_text()))
-    embedded = [yaml.safe_load(one["data"]["waggled.yml"]) for one in documents if one.get("kind") == "ConfigMap"]
-    (config,) = embedded or documents
-    assert config["hub"]["signing"] == {"accept_v1": False, "accept_unsigned": False}
-    assert config["mcp"]["graph_writes"] is False
+@pytest.mark.parametrize("auth", ["true", "false"])
+def test_a_scrape_token_closes_the_metrics(make_node, auth):
+    node = make_node({"auth.enabled": auth}, {"WAGGLE_METRICS__SCRAPE_TOKEN": SCRAPE_TOKEN}).start()
+    for path in METRICS:
+        assert node.client().get(path).status == 401
+        assert node.client(headers={"Authorization": f"Bearer {SCRAPE_TOKEN}x"}).get(path).status == 401
+        assert node.client(headers={"Authorization": f"Bearer {SCRAPE_TOKEN}"}).get(path).status == 200
+    assert node.client().get("/health").status == 200
 
 
-def test_an_mcp_key_without_graph_writes(make_world):
-    world = make_world(**SAFE).start()
+def test_beside_a_scrape_token_only_an_administrator_reads_the_metrics(make_world):
+    world = make_world({"WAGGLE_METRICS__SCRAPE_TOKEN": SCRAPE_TOKEN}).start()
+    assert world.root().get("/metrics").status == 200
+    assert world.key_client(permissions=["READ_WRITE"]).get("/metrics").status == 403
+
+
+def restart_with(node, settings):
+    if node.running:
+        node.stop()
+    node.settings, node.environment = {"logging.format": "json", **settings}, {}
+    return node.start()
+
+
+def test_data_with_accounts_is_open_only_on_request(world):
+    world.root().ok("POST", "/collections", {"name": "docs", "dimension": 2})
+    for settings in ({}, {"hub.enabled": "false"}):
+        with pytest.raises(NodeFailed, match="has accounts, but no authentication"):
+            restart_with(world.node, settings)
+    restart_with(world.node, {"auth.enabled": "false"}).client().ok("GET", "/collections/docs")
+
+
+def test_data_with_tenants_is_open_only_on_request(make_node, hub):
+    node = make_node(hub.settings(), {**hub.environment, "HIVEHUB_INBOUND_SERVICE_SECRET": INBOUND_SECRET}).start()
+    tenant = node.client(headers={"x-hivehub-service": INBOUND_SECRET, "x-hivehub-user-id": hub.user("acme")})
+    tenant.ok("POST", "/collections", {"name": "docs", "dimension": 2})
+    with pytest.raises(NodeFailed, match="has tenants, but no authentication"):
+        restart_with(node, {})
+    restart_with(node, {"hub.enabled": "false"}).client().ok("GET", "/collections")
+
+
+def test_an_mcp_key_does_not_write_to_the_graph(world):
     world.root().ok("POST", "/collections", {"name": "docs", "dimension": 64})
     agent, writer = Mcp(world.key_client(kind="mcp")), Mcp(world.key_client(permissions=["MCP", "write"]))
     node = writer.use("create_node", labels=["Bee"])["node_id"]

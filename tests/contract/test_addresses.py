@@ -53,9 +53,10 @@ def messages(events, message):
     return [e for e in events if e["message"] == message]
 
 
-def test_off_by_default(make_node):
-    node = make_node({"security.ip.global_blocklist": "127.0.0.0/8", "security.ip.default_policy": "deny"}).start()
-    assert status(node, source="127.0.0.2") == 200
+def test_an_allowlist_alone_denies_the_rest(make_node):
+    node = start(make_node, trusted_proxies=PROXY, ip__global_allowlist="10.0.1.0/24")
+    for address, expected in (("10.0.1.5", 200), ("10.0.2.5", 403), ("203.0.113.1", 403), ("127.0.0.9", 200)):
+        assert status(node, forwarded=[address]) == expected, address
 
 
 def test_a_blocked_address(make_node):
@@ -114,7 +115,7 @@ def test_private_and_public_behind_a_proxy(make_node):
     # Readiness is asked by the proxy itself, so it is on the list.
     common = {"trusted_proxies": PROXY, "ip__default_policy": "deny",
               "ip__global_allowlist": "127.0.0.1,2001:db8:1::/48"}
-    node = start(make_node, **common)
+    node = start(make_node, **common, ip__allow_private="true")
     assert allowed(node, "10.1.2.3") and allowed(node, "fd00::1") and allowed(node, "::ffff:192.168.0.1")
     assert not allowed(node, "8.8.8.8") and not allowed(node, "2001:db8:2::1") and allowed(node, "2001:db8:1::1")
     assert not allowed(node, "172.32.0.1") and not allowed(node, "fe80::1")

@@ -62,7 +62,9 @@ def test_a_tilde_is_the_home_directory(check, tmp_path):
     provider = {"name": "p", "url": "http://127.0.0.1:1/", "model": "m", "dimension": 2, "api_key_file": "~/key"}
     write(home / "key", "k" * 32)
     write(home / "providers.json", json.dumps([provider]), "utf-8-sig")
-    write(home / "more.yml", "auth.jwt_secret_file: ~/key\nembedding.providers_file: ~/providers.json")
+    write(
+        home / "more.yml", "auth.enabled: true\nauth.jwt_secret_file: ~/key\nembedding.providers_file: ~/providers.json"
+    )
     write(home / "main.yml", "include: ~/more.yml\ndata_dir: ~/data\naudit.dir: ~root/audit\ncluster.node_id: ~n")
     shown = check("", "--config=~/main.yml", "--set", "backup.cluster_dir=~")
     assert f'data_dir: "{home}/data"' in shown

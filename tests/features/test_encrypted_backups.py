@@ -116,7 +116,7 @@ def test_a_wrong_key_is_named(site, source):
     backup = cluster_job(source.client())["backup_id"]
     needed = source.client().ok("GET", "/cluster/encryption")["key_id"]
     new_master_key(site.key)
-    for settings in (SINGLE, {"tenancy.encryption.enabled": "false"}):
+    for settings in (SINGLE, {"tenancy.encryption.enabled": "false", "tenancy.encryption.key_file": ""}):
         client = site.node(settings).start().client()
         configured = client.ok("GET", "/cluster/encryption")["key_id"] or "encryption is off"
         refused = client.post(f"/cluster/backups/{backup}/restore")

@@ -180,9 +180,9 @@ def test_without_the_right_key_nothing_starts(place):
     at.key_file.chmod(0o644)
     assert "chmod 600" in at.refuses_to_start()
     at.new_key(right)
-    at.node.settings["tenancy.encryption.enabled"] = "false"
+    encryption = {key: at.node.settings.pop(key) for key in ("tenancy.encryption.enabled", "tenancy.encryption.key_file")}
     assert "is encrypted" in at.refuses_to_start()
-    at.node.settings["tenancy.encryption.enabled"] = "true"
+    at.node.settings |= encryption
     done = at.wagglectl("usage", "--data-dir", str(at.data_dir), "--output", "json")
     assert done.returncode == 0, done.stderr
     at.node.start()

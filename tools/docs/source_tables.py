@@ -12,6 +12,7 @@ from markdown_tables import Rows, Table
 
 ROOT = Path(__file__).resolve().parents[2]
 NODE_FOLDERS = ("subprojects", "storage", "cluster", "actors", "net", "tools/waggled")
+KEY_TABLE = "subprojects/config/config/key_table.cpp"
 STRING = r'"(?:[^"\\]|\\.)*"'
 
 # Constants of waggle::limits that tune the implementation and bound no request.
@@ -132,11 +133,18 @@ def key_notes(spec: dict[str, str]) -> str:
     return ", ".join(filter(None, ["reloadable" if spec.get("reload") == "true" else "", names]))
 
 
+def key_specs() -> list[dict[str, str]]:
+    """The members of each row of the table of configuration keys."""
+    return [
+        {name: value.strip().strip('"') for name, value in re.findall(rf"\.(\w+) =\s*({STRING}|[^,]+)", body)}
+        for body in re.findall(rf'key_spec\{{((?:{STRING}|[^"}}])*)\}}', read(KEY_TABLE))
+    ]
+
+
 def configuration() -> Table:
-    source = read("subprojects/config/config/key_table.cpp")
+    source = read(KEY_TABLE)
     rows: Rows = {}
-    for body in re.findall(rf'key_spec\{{((?:{STRING}|[^"}}])*)\}}', source):
-        spec = {name: value.strip().strip('"') for name, value in re.findall(rf"\.(\w+) =\s*({STRING}|[^,]+)", body)}
+    for spec in key_specs():
         default = spec.get("fallback", "").replace(r"\\,", ",")
         rows[spec["path"]] = [key_type(spec, source), code_list([default]), key_notes(spec)]
     return Table(("Key", "Values", "Default", "Notes", "Description"), rows)

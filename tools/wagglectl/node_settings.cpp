@@ -12,6 +12,7 @@ outcome<settings> node_settings(const std::string& file, const std::vector<std::
 
 outcome<config> node_config(const std::string& file, const std::vector<std::pair<std::string, std::string>>& over) {
   config_sources sources;
+  sources.partial = true;
   if (!file.empty()) {
     sources.file = file;
     sources.file_required = true;

@@ -31,6 +31,7 @@ result<void> unlock_data(const config& node, const std::string& data_dir, bool o
 
 outcome<config> config_of_node(const std::string& data_dir, config_use use) {
   config_sources sources;
+  sources.partial = true;
   sources.environment = system_environment();
   sources.command_line.emplace_back("data_dir", data_dir);
   // The rules for enabling encryption involve settings that the node may have on its command line.

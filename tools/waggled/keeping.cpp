@@ -12,6 +12,9 @@ keeping keeping_of(const config& loaded) {
   if (loaded.flag("backup.enabled") && loaded.flag("backup.pitr.enabled"))
     k.past = {hour_ms * static_cast<std::uint64_t>(loaded.number("backup.pitr.window_hours")),
               static_cast<std::uint64_t>(loaded.number("backup.pitr.max_mb_per_user")) << 20};
+  const auto is_stated = [&loaded](std::string_view key) { return loaded.origin(key).layer != config_layer::standard; };
+  k.states_auth = is_stated("auth.enabled");
+  k.states_tenancy = is_stated("hub.enabled") || is_stated("cluster.enabled");
   return k;
 }
 

@@ -14,6 +14,8 @@ struct keeping {
   std::uint64_t split_points = 0, split_bytes = 0;
   bucket_settings offload_bucket = {};
   std::int64_t offload_idle_ms = 0, offload_retention_ms = 0;
+  /// Whether the configuration itself says `auth.enabled`, and `hub.enabled` or `cluster.enabled`.
+  bool states_auth = false, states_tenancy = false;
 };
 
 keeping keeping_of(const config& loaded);

@@ -137,6 +137,7 @@ result<void> node::start() {
       {"vector_repair", by(&node::start_repairs), by(&node::stop_repairs)},
       {"liveness_listener", by(&node::tell_orchestrator)},
       {"log_replay", by(&node::wait_until_ready)},
+      {"open_start", [this] { return check_open_start(config_, kept_, *data_->records, *kv_); }},
       {"upgrade_service", by(&node::open_upgrade_service)},
       {"local_identity", by(&node::open_identity)},
       {"node_secrets", [this] { return encrypt_node_secrets(config_.data_dir); }},
@@ -367,7 +368,7 @@ rest::route_table node::routes() {
   table.add(rest::audit_routes, {access_->audit.get(), access_->audit_records.get()});
   table.add(rest::usage_routes, {usage.limits, usage.writer});
   table.add(rest::tenant_admin_routes, {config_, state_, door, *tenancy_->keeper, roll, *data_->grants, usage.limits, usage.writer, usage.ledgers,
-                                        tenancy_->events.get(), tenancy_->backups.get(), known_.standings, known_.identities.get()});
+                                        tenancy_->events.get(), tenancy_->backups.get(), known_.standings, known_.identities.get(), access_->hub.get()});
   table.add(rest::transfer_routes, {state_, door, known_.standings, roll, *tenancy_->migration, tenancy_->copies.get()});
   table.add(rest::backup_routes, {config_, tenancy_->backups.get()});
   table.add(rest::cluster_backup_routes, {tenancy_->cluster_backups.get()});

@@ -10,6 +10,8 @@
 #include "base/log.hpp"
 #include "net/http/tls.hpp"
 #include "net/hub/lease_signature.hpp"
+#include "storage/apply/account.hpp"
+#include "tools/waggled/keeping.hpp"
 
 namespace waggle {
 namespace {
@@ -49,6 +51,29 @@ result<void> check_key_material(const settings& config) {
   if (!server.tls_enabled) return {};
   const auto context = make_tls_context({true, server.tls_cert_path, server.tls_key_path, server.tls_client_ca_path});
   if (!context) return context.error();
+  return {};
+}
+
+result<void> check_open_start(const settings& config, const keeping& kept, const node_records& records,
+                              const kv_store& kv) {
+  if (config.auth.enabled || config.cluster.enabled || kept.states_auth) return {};
+  const auto refusal = [&config](const std::string& what, const std::string& key) {
+    return failure(ec::conflict,
+                   "the data in '" + config.data_dir + "' has " + what +
+                       ", but no authentication is configured; start the node with its configuration, or set " + key +
+                       ": false to open it to every local process");
+  };
+  const auto users = records.read(users_space);
+  if (!users) return users.error();
+  if (!users->empty()) return refusal("accounts", "auth.enabled");
+  if (kept.states_tenancy) return {};
+  bool has_tenants = false;
+  const auto visited = visit_accounts(kv, tenant_id(), [&has_tenants](const tenant_id&, const tenant_record&) {
+    has_tenants = true;
+    return false;
+  });
+  if (!visited) return visited.error();
+  if (has_tenants) return refusal("tenants", "hub.enabled");
   return {};
 }
 

@@ -85,7 +85,6 @@ embedder:
   otherProviders: []
 
 # Any other keys of docs/reference/configuration.md, as nested maps. This goes into a ConfigMap, so it takes no secrets.
-# hub.signing.accept_v1, hub.signing.accept_unsigned and mcp.graph_writes are false unless you set them here.
 config: {}
 
 # Variables from Secrets, as NAME: {secret: SECRET, key: KEY}.

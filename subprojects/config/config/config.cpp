@@ -10,6 +10,7 @@
 #include "config/cluster_backup_settings.hpp"
 #include "config/home_path.hpp"
 #include "config/layers.hpp"
+#include "config/protections.hpp"
 #include "config/qdrant_defaults.hpp"
 
 namespace waggle {
@@ -58,7 +59,11 @@ class config_loader {
     expand_paths();
     replace_data_dir();
     for (auto& [path, value] : qdrant_defaults(made_)) made_.entries_[path].value = std::move(value);
+    for (auto& [path, value] : allowlist_defaults(made_)) made_.entries_[path].value = std::move(value);
     judge_effects();
+    if (!sources_.partial)
+      for (const auto& [key, needs] : settings_without_switch(made_))
+        problems_.push_back(problem_with(*key, "needs " + std::string(needs) + "; switch that on, or remove this setting"));
     check_hub_switch();
     check_config_rules(made_, problems_);
     if (problems_.empty()) return std::move(made_);

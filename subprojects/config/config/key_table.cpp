@@ -104,8 +104,8 @@ constexpr std::array table{
     key_spec{.path = "hub.signing.secrets", .kind = secret_list, .env = "HIVEHUB_SIGNING_SECRET",
              .secret_bytes_min = 24},  // 16 bytes in base64
     key_spec{.path = "hub.signing.required", .kind = choice, .fallback = "service", .choices = "none|service|all"},
-    key_spec{.path = "hub.signing.accept_v1", .kind = boolean, .fallback = "true"},
-    key_spec{.path = "hub.signing.accept_unsigned", .kind = boolean, .fallback = "true"},
+    key_spec{.path = "hub.signing.accept_v1", .kind = boolean, .fallback = "false"},
+    key_spec{.path = "hub.signing.accept_unsigned", .kind = boolean, .fallback = "false"},
     key_spec{.path = "hub.signing.max_skew_seconds", .kind = duration, .fallback = "300", .unit = "s", .min = 1,
              .max = 3600},
     key_spec{.path = "hub.signing.nonce_ttl_seconds", .kind = duration, .fallback = "600", .unit = "s", .min = 1,
@@ -298,7 +298,7 @@ constexpr std::array table{
 
     key_spec{.path = "console.enabled", .kind = boolean, .fallback = "true"},
     key_spec{.path = "mcp.enabled", .kind = boolean, .fallback = "true"},
-    key_spec{.path = "mcp.graph_writes", .kind = boolean, .fallback = "true"},
+    key_spec{.path = "mcp.graph_writes", .kind = boolean, .fallback = "false"},
     key_spec{.path = "api.mcp.enabled", .kind = boolean, .fallback = "true"},
     key_spec{.path = "mcp.multi_tenant", .kind = boolean, .nullable = true},
     key_spec{.path = "mcp.require_auth", .kind = boolean, .nullable = true},

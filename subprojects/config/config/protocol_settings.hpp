@@ -11,7 +11,7 @@ namespace waggle {
 struct mcp_settings {
   bool enabled = false;
   bool require_session = false;
-  bool graph_writes = true;  ///< whether the MCP permission includes them
+  bool graph_writes = false;  ///< whether the MCP permission includes them
   std::int64_t session_idle_seconds = 0;
   std::size_t sessions_per_tenant_max = 0;
   std::int64_t call_seconds_max = 0;

@@ -73,8 +73,6 @@ class rule_checker {
       refuse("server.host", "'" + c_.text("server.host") +
                                 "' is not a loopback address; without authentication a node only listens on loopback");
     const auto& required = c_.get("auth.require_authentication");
-    if (required.set && required.boolean && !c_.flag("auth.enabled") && !cluster_mode_)
-      refuse("auth.require_authentication", "contradicts auth.enabled: false");
     if (required.set && !required.boolean && cluster_mode_)
       refuse("auth.require_authentication", "can't be false in multi-tenant mode");
     else if (required.set && !required.boolean && c_.flag("auth.enabled"))
@@ -246,11 +244,7 @@ class rule_checker {
   }
 
   void check_tls() {
-    if (!c_.flag("server.tls.enabled")) {
-      for (const std::string_view key : {"server.tls.cert_path", "server.tls.key_path", "server.tls.client_ca_path"})
-        if (!c_.text(key).empty()) refuse(key, "is set, but server.tls.enabled is false");
-      return;
-    }
+    if (!c_.flag("server.tls.enabled")) return;
     for (const std::string_view key : {"server.tls.cert_path", "server.tls.key_path"})
       if (c_.text(key).empty())
         refuse("server.tls.enabled", "needs " + std::string(key));
@@ -313,6 +307,8 @@ class rule_checker {
                                        "security.trusted_proxies", "hub.inbound.allowed_peers"})
       for (const auto& item : c_.list(key))
         if (!ip_network::parse(item)) refuse(key, "'" + item + "' is not an address or network (10.0.0.0/8)");
+    if (!c_.list("security.ip.global_allowlist").empty() && c_.text("security.ip.default_policy") == "allow")
+      refuse("security.ip.default_policy", "allow contradicts security.ip.global_allowlist, which would then keep nobody out; remove one of them");
     for (const std::string_view key : {"server.cors.allowed_origins", "mcp.allowed_origins"})
       for (const auto& item : c_.list(key))
         if (!is_origin(item)) refuse(key, "'" + item + "' is not an origin (https://app.example.com)");
@@ -354,15 +350,10 @@ class rule_checker {
              required ? "can't be false with authentication" : "can't be true without auth.enabled");
   }
 
-  /// Without authentication there is nobody to write about.
   void check_audit() {
-    const auto& audit = c_.get("audit.enabled");
-    if (audit.set && audit.boolean && !cluster_mode_ && !c_.flag("auth.enabled"))
-      refuse("audit.enabled", "needs auth.enabled or multi-tenant mode");
     if (c_.text("audit.dir").empty()) refuse("audit.dir", "must not be empty");
     const auto& key = c_.text("audit.signing_key_file");
     if (key.empty()) return;
-    if (!cluster_mode_ && !c_.flag("auth.enabled")) refuse("audit.signing_key_file", "needs auth.enabled or multi-tenant mode");
     if (::access(key.c_str(), R_OK) != 0) refuse("audit.signing_key_file", "'" + key + "' can't be read");
     check_own("audit.signing_key_file");
   }

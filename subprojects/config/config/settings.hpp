@@ -101,7 +101,7 @@ struct inbound_settings {
   ip_networks allowed_peers;  ///< empty: any peer
   std::vector<std::string> signing_secrets;  ///< base64
   bool every_request_signed = false;
-  bool accept_v1 = true, accept_unsigned = true;
+  bool accept_v1 = false, accept_unsigned = false;
   int max_skew_seconds = 0;
   int nonce_ttl_seconds = 0;
   std::size_t nonces_max = 0;

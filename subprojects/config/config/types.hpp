@@ -35,6 +35,8 @@ struct config_sources {
   std::vector<std::pair<std::string, std::string>> environment;
   /// "--set path=value", "--host" as {"server.host", …}; later entries must not contradict earlier ones.
   std::vector<std::pair<std::string, std::string>> command_line;
+  /// A tool reads a node's file and environment, but not its command line, where a protection's switch may be.
+  bool partial = false;
 };
 /// The process's environment in the shape above.
 std::vector<std::pair<std::string, std::string>> system_environment();

@@ -263,6 +263,7 @@ TEST_CASE("${VAR} and ${VAR:-default}") {
 TEST_CASE("secrets: value, file, environment; never readable by others, never shown") {
   const std::string secret = "0123456789abcdef0123456789abcdef";
   loader l;
+  l.command_line = {{"auth.enabled", "true"}};
   const auto good = l.dir.write("jwt", secret + "\n", 0600);
   auto c = l.load("auth: {jwt_secret_file: " + good + "}");
   REQUIRE(c.has_value());
@@ -356,7 +357,7 @@ TEST_CASE("what a node refuses to start with") {
   refused("qdrant: {compat_version: new}", "must be three numbers");
   refused("metrics: {scrape_token: short}", "metrics.scrape_token");
   refused("server: {host: 127.0.0.1.evil.example}", "not a loopback");
-  refused("auth: {enabled: false, require_authentication: true}", "contradicts auth.enabled: false");
+  refused("auth: {enabled: false, require_authentication: true}", "needs auth.enabled");
   refused("auth: {enabled: true, require_authentication: false}", "contradicts auth.enabled: true");
   refused("backup: {s3: {endpoint: 'http://10.0.0.1:9000', bucket: b}}", "needs https://");
   refused("backup: {s3: {endpoint: 'https://s3.example', bucket: b}}", "needs backup.s3.access_key_id");
@@ -382,7 +383,7 @@ TEST_CASE("what a node refuses to start with") {
   refused("hub: {api_url: 'ftp://hub.example'}", "must begin with https://");
   refused("hub: {api_url: 'http://127.0.0.1@hub.example/'}", "needs hub.allow_plain_http");
   refused("server: {tls: {enabled: true}}", "1 server.tls.enabled: needs server.tls.cert_path");
-  refused("server: {tls: {cert_path: x}}", "but server.tls.enabled is false");
+  refused("server: {tls: {cert_path: x}}", "server.tls.cert_path: needs server.tls.enabled");
   refused("backpressure: {upsert_queue_high_water: 2000}", "must not be higher than backpressure.hard_limit");
   refused("hub: {signing: {max_skew_seconds: 400}}", "must be at least twice");
   refused("cluster: {heartbeat_ms: 1000}", "at most half");

@@ -92,12 +92,6 @@ cluster:
   zone: ${POD_TOPOLOGY_ZONE:-}
 logging:
   format: json
-hub:
-  signing:
-    accept_v1: false
-    accept_unsigned: false
-mcp:
-  graph_writes: false
 tenancy:
   memory_budget_mb: {{ div (mul (include "waggle.memoryLimitMiB" . | atoi) 2) 3 }}
 {{- end }}

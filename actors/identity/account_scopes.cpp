@@ -35,6 +35,18 @@ bool has_expired(const key_record& key, std::int64_t now_s) {
 
 }  // namespace
 
+result<void> check_new_owner(const identity_book& book, const std::optional<tenant_id>& tenant, bool as_operator) {
+  const auto& policy = book.policy();
+  if (as_operator && !policy.cluster_mode)
+    return failure::validation("operator", "is accepted only in multi-tenant mode (cluster.enabled)");
+  if (as_operator && tenant) return failure::validation("operator", "can't be true for an account of a tenant");
+  if (!policy.cluster_mode || as_operator || tenant) return {};
+  if (policy.may_bind_tenants)
+    return failure::validation("tenant_id", "is required, or operator: true for an account that acts for every tenant");
+  return failure::validation("operator",
+                             "must be true: HiveHub issues tenants' keys, so a local account acts for every tenant");
+}
+
 account_scope scope_of_new_account(const identity_book& book, const principal& creator,
                                    const std::optional<tenant_id>& tenant) {
   if (tenant || !book.policy().cluster_mode || !creator.may.operator_scope) return account_scope::tenant;

@@ -21,6 +21,9 @@ struct unsettled_account {
   std::int64_t created_at = 0;
 };
 
+/// In multi-tenant mode a new account has a tenant, or is an operator's because the request says so.
+result<void> check_new_owner(const identity_book& book, const std::optional<tenant_id>& tenant, bool as_operator);
+
 /// The scope of an account that `creator` makes. Only a confirmed operator passes on the operator's grant.
 account_scope scope_of_new_account(const identity_book& book, const principal& creator,
                                    const std::optional<tenant_id>& tenant);

@@ -137,8 +137,9 @@ principal_ptr identity_book::principal_of(const std::string& id, const key_recor
   who->key_id = id;
   who->key_prefix = prefix_of_key("wk_" + id);
   who->user_id = record.user_id;
-  const bool own = record.own_limits.per_minute > 0 || record.own_limits.per_hour > 0;
-  const auto& limits = own ? record.own_limits : policy_.key_limits;
+  auto limits = policy_.key_limits;
+  if (record.own_limits.per_minute > 0) limits.per_minute = record.own_limits.per_minute;
+  if (record.own_limits.per_hour > 0) limits.per_hour = record.own_limits.per_hour;
   if (limits.per_minute > 0 || limits.per_hour > 0) who->own_rate = std::make_shared<rate_gate>(limits);
   who->expires_at = rfc3339(record.expires_at);
   who->deprecated = !record.rotated_to.empty();

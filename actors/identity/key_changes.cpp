@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/identity/account_scopes.hpp"
+#include "actors/identity/key_bounds.hpp"
 #include "base/limits.hpp"
 #include "storage/log/operation.hpp"
 
@@ -54,8 +55,8 @@ result<std::optional<tenant_id>> key_changes::tenant_for(const principal& by,
   }
   if (by.tenant && wanted && wanted != by.tenant) return failure(ec::forbidden);
   const auto tenant = by.tenant ? by.tenant : wanted;
-  if (!policy.may_bind_tenants && tenant) return failure(ec::forbidden, "Tenants' keys are issued by HiveHub; create the key there, or omit tenant_id");
-  if (policy.may_bind_tenants && !tenant) return failure(ec::tenant_required, "tenant_id is required for a key in multi-tenant mode");
+  if (!policy.may_bind_tenants && tenant) return failure(ec::forbidden, "Tenants' keys are issued by HiveHub; create the key there");
+  if (policy.may_bind_tenants && !tenant) return failure(ec::tenant_required, "tenant_id is required for a key in multi-tenant mode, where operators log in as users");
   return tenant;
 }
 
@@ -67,6 +68,7 @@ boost::asio::awaitable<result<made_key>> key_changes::create(const principal& by
   if (auto may = may_give(by, wanted.grant); !may) co_return may.error();
   const auto tenant = tenant_for(by, wanted.tenant);
   if (!tenant) co_return tenant.error();
+  if (auto said = check_new_owner(book_, *tenant, wanted.as_operator); !said) co_return said.error();
   std::vector<operation> changes;
   std::size_t of_tenant = 0;
   for (const auto& key : book_.keys()) {
@@ -90,6 +92,8 @@ boost::asio::awaitable<result<made_key>> key_changes::create(const principal& by
   record.own_limits = wanted.own_limits;
   record.created_at = now_s();
   if (wanted.expires_in_s > 0) record.expires_at = record.created_at + wanted.expires_in_s;
+  inherit_bounds(book_, by, record);
+  if (auto may = check_bounds(book_, by, record); !may) co_return may.error();
   changes.push_back(put_key(fresh.id, record, 0));
   if (auto done = co_await records_.write(std::move(changes), true); !done) co_return done.error();
   auto key = book_.find_key(fresh.id);
@@ -103,6 +107,7 @@ boost::asio::awaitable<result<live_key_ptr>> key_changes::change(const principal
   if (!key) co_return key.error();
   if (auto may = may_give(by, wanted); !may) co_return may.error();
   auto record = (*key)->record;
+  if (auto may = check_bounds(book_, by, record); !may) co_return may.error();
   record.grant = std::move(wanted);
   std::vector<operation> changes;
   changes.push_back(put_key(id, record, (*key)->version));
@@ -116,6 +121,7 @@ boost::asio::awaitable<result<rotated_key>> key_changes::rotate(const principal&
   auto old = (*key)->record;
   // The new secret is shown to who rotates: it must not lift them up.
   if (auto may = may_give(by, old.grant); !may) co_return may.error();
+  if (auto may = check_bounds(book_, by, old); !may) co_return may.error();
   if (!old.rotated_to.empty()) co_return failure(ec::conflict, "The key has already been rotated; rotate its replacement instead");
   const auto fresh = make_local_key();
   auto record = old;

@@ -15,8 +15,9 @@ struct key_request {
   std::string name;
   std::string kind = "api";
   wanted_grant grant;
-  std::int64_t expires_in_s = 0;  ///< 0 = never
+  std::int64_t expires_in_s = 0;  ///< 0 = with its creator, if that expires
   std::optional<tenant_id> tenant;
+  bool as_operator = false;
   rate_limits own_limits;
 };
 struct made_key {

@@ -79,18 +79,22 @@ result<std::unique_ptr<local_identity>> local_identity::open(identity_book& book
   return made;
 }
 
-boost::asio::awaitable<result<void>> local_identity::set_addresses(tenant_id tenant, addresses_record wanted) {
+boost::asio::awaitable<result<addresses_record>> local_identity::change_addresses(tenant_id tenant, addresses_change change) {
+  const auto known = book_.find_addresses(tenant);
+  auto wanted = known ? known->record : addresses_record();
+  if (change.allowlist) wanted.allowlist = *change.allowlist;
+  if (change.blocklist) wanted.blocklist = *change.blocklist;
   for (const auto& [name, list] : {std::pair{"allowlist", &wanted.allowlist}, {"blocklist", &wanted.blocklist}})
     if (!parse_networks(*list)) co_return failure::validation(name, "must hold at most 1000 addresses or networks (10.0.0.0/8)");
   const bool none = wanted.allowlist.empty() && wanted.blocklist.empty();
+  if (none && !known) co_return wanted;
   std::vector<operation> changes;
-  const auto known = book_.find_addresses(tenant);
-  if (none && !known) co_return result<void>();
-  if (none)
-    changes.push_back(erase_record_op{std::string(addresses_space), to_string(tenant)});
-  else
-    changes.push_back(put_record_op{std::string(addresses_space), to_string(tenant), encode_addresses(wanted), std::nullopt});
-  co_return co_await records_.write(std::move(changes), !none);
+  // Also before an erase, which has no condition of its own.
+  changes.push_back(put_record_op{std::string(addresses_space), to_string(tenant), encode_addresses(wanted), known ? known->version : 0});
+  if (none) changes.push_back(erase_record_op{std::string(addresses_space), to_string(tenant)});
+  const auto done = co_await records_.write(std::move(changes), !none);
+  if (done) co_return wanted;
+  co_return done.error().code == ec::conflict ? failure(ec::conflict, "The tenant's IP rules were changed by a concurrent request; retry") : done.error();
 }
 
 boost::asio::awaitable<result<void>> local_identity::erase_all_of(tenant_id tenant) {
@@ -128,7 +132,7 @@ result<void> local_identity::make_root(const settings& config, runtime& rt) {
   auto root = choose_root(config.auth.root_user, config.auth.root_password, directory);
   if (!root) return root.error();
   const auto node = first_start_principal();
-  user_request wanted{root->username, root->password, {"Admin"}, std::nullopt};
+  user_request wanted{root->username, root->password, {"Admin"}, std::nullopt, config.cluster.enabled};
   std::promise<result<void>> done;
   auto created = done.get_future();
   const task_group tasks(rt, "local_identity");

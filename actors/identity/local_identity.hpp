@@ -22,6 +22,11 @@ struct settings;
 
 local_identity_policy local_policy_of(const settings& config);
 
+/// A list that is absent stays.
+struct addresses_change {
+  std::optional<std::vector<std::string>> allowlist, blocklist;
+};
+
 class local_identity {
  public:
   /// Reads the records, makes what a first start makes. Blocking; main's thread, when the log accepts writes. The failure
@@ -37,7 +42,7 @@ class local_identity {
   account_scopes& scopes() { return scopes_; }
   /// From where the tenant's own clients may come, effective when answered; empty lists: from anywhere. VALIDATION_ERROR names
   /// the list that holds something else.
-  boost::asio::awaitable<result<void>> set_addresses(tenant_id tenant, addresses_record wanted);
+  boost::asio::awaitable<result<addresses_record>> change_addresses(tenant_id tenant, addresses_change change);
   /// Its keys, users and addresses.
   boost::asio::awaitable<result<void>> erase_all_of(tenant_id tenant);
   /// Failed credentials per client address, of keys and log-ins together.

@@ -26,6 +26,12 @@ result<void> check_password(std::string_view password, std::string_view username
   return {};
 }
 
+/// A password does not expire.
+result<void> may_choose_password(const principal& by) {
+  if (by.expires_at.empty()) return {};
+  return failure(ec::forbidden, "A key that expires cannot create a user or set a password, which would outlive it; log in as a user");
+}
+
 put_record_op put_user(const std::string& name, const user_record& record, std::uint64_t if_version) {
   return put_record_op{std::string(users_space), name, encode_user(record), if_version};
 }
@@ -41,7 +47,9 @@ boost::asio::awaitable<result<live_user_ptr>> user_changes::create(const princip
     co_return failure::validation("username", "must be 3 to 64 letters, digits, '.', '_', '-' or '@'");
   if (auto good = check_password(wanted.password, wanted.username); !good) co_return good.error();
   if (auto may = may_grant_roles(by, wanted.roles); !may) co_return may.error();
+  if (auto may = may_choose_password(by); !may) co_return may.error();
   if (auto may = may_bind(wanted.tenant); !may) co_return may.error();
+  if (auto said = check_new_owner(book_, wanted.tenant, wanted.as_operator); !said) co_return said.error();
   if (book_.find_user(wanted.username)) co_return failure(ec::user_exists);
   if (book_.users().size() >= limits::local_users_max) co_return failure(ec::conflict, "The limit of " + std::to_string(limits::local_users_max) + " users is reached; delete unused users");
   auto password = co_await hasher_.hash(std::move(wanted.password));
@@ -78,6 +86,7 @@ boost::asio::awaitable<result<void>> user_changes::set_password(const principal&
   // Who sets a password can log in with it: it must not lift them up.
   if (!own)
     if (auto may = may_grant_roles(by, user->record.roles); !may) co_return may.error();
+  if (auto may = may_choose_password(by); !may) co_return may.error();
   if (auto good = check_password(password, username); !good) co_return good.error();
   auto encoded = co_await hasher_.hash(std::move(password));
   if (!encoded) co_return encoded.error();

@@ -15,6 +15,7 @@ struct user_request {
   std::string username, password;
   std::vector<std::string> roles;
   std::optional<tenant_id> tenant;
+  bool as_operator = false;
 };
 
 class user_changes {

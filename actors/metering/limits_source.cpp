@@ -6,6 +6,28 @@
 #include "storage/apply/graph_header.hpp"
 
 namespace waggle {
+namespace {
+
+/// Where HiveHub sets no limit, the operator's override takes the place of the configured one.
+hub_quota filled_in(hub_quota quota, const std::optional<limits_override>& set) {
+  if (!set) return quota;
+  const auto fill = [](said_limit& limit, const std::optional<std::uint64_t>& most) {
+    if (!limit.said && most) limit = {true, most};
+  };
+  fill(quota.collections, set->quota.collections);
+  fill(quota.points, set->quota.points);
+  fill(quota.bytes, set->quota.bytes);
+  fill(quota.per_month, set->quota.requests_per_month);
+  fill(quota.nodes, set->quota.graph.nodes);
+  fill(quota.relationships, set->quota.graph.relationships);
+  fill(quota.graph_bytes, set->quota.graph.bytes);
+  if (set->rates.per_minute > 0) fill(quota.per_minute, set->rates.per_minute);
+  if (set->rates.per_hour > 0) fill(quota.per_hour, set->rates.per_hour);
+  if (set->rates.per_day > 0) fill(quota.per_day, set->rates.per_day);
+  return quota;
+}
+
+}  // namespace
 
 tenant_limits with_quota(tenant_limits limits, const hub_quota& q) {
   const auto take = [](const said_limit& said, std::optional<std::uint64_t>& into) {
@@ -86,13 +108,14 @@ tenant_limits limits_source::said(const hub_quota& quota) const {
 
 std::optional<tenant_limits> limits_source::known(const tenant_id& tenant) {
   const auto quota = hub_ ? hub_->known_quota(tenant) : hub_quota{};
-  return quota ? std::optional(lowered(tenant, said(*quota))) : std::nullopt;
+  if (!quota) return std::nullopt;
+  return lowered(tenant, said(filled_in(*quota, overrides_.limits_of(tenant, time_.unix_ms()))));
 }
 
 boost::asio::awaitable<tenant_limits> limits_source::find(const tenant_id& tenant, std::string_view trace) {
-  if (!hub_) co_return lowered(tenant, defaults());
-  const auto quota = co_await hub_->quota(tenant, trace);
-  if (quota) co_return lowered(tenant, said(*quota));
+  result<hub_quota> quota = hub_quota{};
+  if (hub_) quota = co_await hub_->quota(tenant, trace);
+  if (quota) co_return lowered(tenant, said(filled_in(*quota, overrides_.limits_of(tenant, time_.unix_ms()))));
   const auto last = co_await last_known(tenant);
   co_return lowered(tenant, last);
 }

@@ -1,6 +1,6 @@
 #pragma once
-// Resolves a tenant's limits: the configured ones, replaced by those that HiveHub gives, lowered to an operator's
-// override. During an outage HiveHub's last answer holds, also one stored by an earlier process, so an outage never
+// Resolves a tenant's limits: the configured ones, replaced by an operator's override, or by HiveHub's if these are
+// lower. During an outage HiveHub's last answer holds, also one stored by an earlier process, so an outage never
 // makes a tenant unlimited. Wakes no tenant. Any thread.
 #include <mutex>
 

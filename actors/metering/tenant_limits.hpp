@@ -22,7 +22,7 @@ struct tenant_limits {
   std::int64_t valid_until_ms = std::numeric_limits<std::int64_t>::max();  ///< then time alone may change them
 };
 
-/// Limits that an operator has set: the lower of these and the hub's holds. Absent, or 0 for rates: not limited here.
+/// Limits that an operator has set: the lower of these and the hub's holds. Absent, or 0 for rates: not set here.
 struct limits_override {
   quota_limits quota;
   rate_limits rates;

@@ -96,10 +96,12 @@ tenant_keeper::reply<void> tenant_keeper::resume(tenant_id tenant) {
   co_return result<void>();
 }
 
-tenant_keeper::reply<void> tenant_keeper::limit(tenant_id tenant, std::optional<limits_override> limits) {
-  auto edit = [limits](tenant_standing& s) -> result<void> {
+tenant_keeper::reply<void> tenant_keeper::limit(tenant_id tenant, limits_edit rewrite) {
+  auto edit = [&rewrite](tenant_standing& s) -> result<void> {
     if (auto may = unless_leaving(s); !may) return may;
-    s.limits = limits;
+    const auto limits = rewrite(s.limits);
+    if (!limits) return limits.error();
+    s.limits = *limits;
     return {};
   };
   const auto changed = co_await change(tenant, std::move(edit));

@@ -53,7 +53,9 @@ class tenant_keeper {
   /// Who was suspended stays so until resumed; TENANT_NOT_FOUND for one that is being erased.
   reply<void> suspend(tenant_id tenant);
   reply<void> resume(tenant_id tenant);
-  reply<void> limit(tenant_id tenant, std::optional<limits_override> limits);
+  /// `rewrite` turns the present overrides into the new ones. It runs again after a concurrent change.
+  using limits_edit = std::function<result<std::optional<limits_override>>(const std::optional<limits_override>&)>;
+  reply<void> limit(tenant_id tenant, limits_edit rewrite);
   /// False while a request of the tenant or its index is at work.
   reply<bool> hibernate(tenant_id tenant);
   reply<void> wake(tenant_id tenant);

@@ -36,8 +36,9 @@ answer set_tenant_addresses(identity_context& c) {
   decoder d(body->root());
   const auto wanted = read_addresses(d);
   if (d.failed()) co_return d.fault();
-  if (auto done = co_await c.identity->set_addresses(*tenant, wanted); !done) co_return done.error();
-  co_return addresses_answer(*tenant, wanted);
+  const auto lists = co_await c.identity->change_addresses(*tenant, wanted);
+  if (!lists) co_return lists.error();
+  co_return addresses_answer(*tenant, *lists);
 }
 
 }  // namespace waggle::rest

@@ -112,6 +112,7 @@ key_request read_key_request(decoder& d) {
   wanted.expires_in_s = static_cast<std::int64_t>(
       d.optional_integer({"expires_in"}, 1, static_cast<std::uint64_t>(limits::key_lifetime_s_max)).value_or(0));
   wanted.tenant = read_tenant(d);
+  wanted.as_operator = d.boolean({"operator"}, false);
   if (const auto own = d.object({"rate_limits"}); own.present()) {
     decoder inner(own);
     constexpr std::uint64_t most = 1'000'000'000;
@@ -128,14 +129,16 @@ user_request read_user_request(decoder& d) {
   wanted.password = d.text({"password"});
   wanted.roles = d.root()["roles"].missing() ? std::vector<std::string>{"User"} : read_roles(d, d.root()["roles"]);
   wanted.tenant = read_tenant(d);
+  wanted.as_operator = d.boolean({"operator"}, false);
   return wanted;
 }
 
-addresses_record read_addresses(decoder& d) {
-  addresses_record lists;
+addresses_change read_addresses(decoder& d) {
+  addresses_change lists;
   for (const auto& [name, into] : {std::pair{"allowlist", &lists.allowlist}, {"blocklist", &lists.blocklist}})
-    if (const auto list = d.root()[name]; !list.missing())
-      *into = read_texts(d, list, name, tenant_ip_lists::entries_max);
+    if (const auto list = d.root()[name]; list.present())
+      *into = list.is_null() ? std::vector<std::string>() : read_texts(d, list, name, tenant_ip_lists::entries_max);
+  if (!lists.allowlist && !lists.blocklist) d.refuse("allowlist", "or blocklist is required; null removes a list");
   return lists;
 }
 

@@ -17,9 +17,6 @@ answer auth_unsettled_accounts(identity_context& c);
 answer auth_settle_key(identity_context& c);
 answer auth_settle_user(identity_context& c);
 
-// unsafe_settings.cpp
-answer unsafe_settings(identity_context& c);
-
 // tenant_lookup.cpp
 answer tenant_existence(tenant_admin_context& c);
 /// Whether the cluster has any record or backup of the tenant, or HiveHub knows it.

@@ -7,6 +7,6 @@ admin_lib = static_library('waggle_admin',
   custom_target(kwargs: async_unit, output: 'accounts.unity.cpp', input: [
     'compaction.cpp', 'replication.cpp', 'usage_shapes.cpp', 'auth_addresses.cpp', 'auth_keys.cpp', 'auth_sessions.cpp', 'auth_users.cpp',
     'auth_wire.cpp', 'encryption.cpp', 'keys.cpp', 'nodes.cpp', 'quota_override.cpp', 'shard_moves.cpp', 'tenants.cpp', 'usage.cpp',
-    'accounts.cpp', 'costs.cpp', 'damage.cpp', 'tenant_lookup.cpp', 'scrub.cpp', 'unsafe_settings.cpp', 'upgrade.cpp']),
+    'accounts.cpp', 'costs.cpp', 'damage.cpp', 'tenant_lookup.cpp', 'scrub.cpp', 'upgrade.cpp']),
   override_options: cold_code, include_directories: root_inc, dependencies: admin_deps)
 admin_dep = declare_dependency(link_with: admin_lib, dependencies: admin_deps)

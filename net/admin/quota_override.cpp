@@ -2,97 +2,115 @@
 
 #include <algorithm>
 #include <array>
-#include <vector>
 
-#include "net/rest/member_names.hpp"
 #include "storage/payload/datetime.hpp"
 
 namespace waggle::rest {
 namespace {
 
-/// A member of `limits`, and where its value goes.
 struct override_member {
-  std::vector<std::string_view> names;
-  std::optional<std::uint64_t>* value;
+  std::array<std::string_view, 4> names;  ///< the first is the documented one
   std::uint64_t least = 0;
 };
-using override_members = std::vector<override_member>;
 
-const override_member* find_override_member(const override_members& members, std::string_view name) {
-  const auto folded = fold_member_name(name);
-  for (const auto& member : members)
-    if (std::ranges::count(member.names, folded, fold_member_name) > 0) return &member;
-  return nullptr;
+// To the rate windows 0 means unlimited. A tenant that may send nothing is suspended instead.
+constexpr auto override_members = std::to_array<override_member>({
+    {{"collection_count", "CollectionCount", "max_collections"}},
+    {{"vector_count", "VectorCount", "max_vectors"}},
+    {{"storage_bytes", "StorageBytes", "storage", "max_storage_bytes"}},
+    {{"node_count", "max_nodes"}},
+    {{"relationship_count", "max_relationships"}},
+    {{"graph_storage_bytes", "graph_storage"}},
+    {{"requests_per_month"}},
+    {{"requests_per_minute"}, 1},
+    {{"requests_per_hour"}, 1},
+    {{"requests_per_day"}, 1},
+});
+
+/// In the order of `override_members`.
+using limit_values = std::array<std::optional<std::uint64_t>, override_members.size()>;
+
+limit_values limit_values_of(const quota_limits& quota, const rate_limits& rates) {
+  const auto rate = [](std::uint64_t most) { return most > 0 ? std::optional(most) : std::nullopt; };
+  return {quota.collections,
+          quota.points,
+          quota.bytes,
+          quota.graph.nodes,
+          quota.graph.relationships,
+          quota.graph.bytes,
+          quota.requests_per_month,
+          rate(rates.per_minute),
+          rate(rates.per_hour),
+          rate(rates.per_day)};
 }
 
-result<void> read_override_limits(json_value given, const override_members& members) {
+limits_override override_from(const limit_values& values, std::int64_t expires_ms) {
+  const auto& [collections, points, bytes, nodes, relationships, graph_bytes, month, minute, hour, day] = values;
+  return {{.collections = collections,
+           .points = points,
+           .bytes = bytes,
+           .requests_per_month = month,
+           .graph = {nodes, relationships, graph_bytes}},
+          {minute.value_or(0), hour.value_or(0), day.value_or(0)},
+          expires_ms};
+}
+
+result<void> read_override_limits(json_value given, limit_values& values) {
+  std::array<bool, override_members.size()> named{};
   for (const auto field : given.as_object()) {
-    if (field.value.is_null()) continue;
-    const auto* member = find_override_member(members, field.key);
-    if (member == nullptr) {
+    const auto has_name = [&field](const override_member& one) { return std::ranges::count(one.names, field.key) > 0; };
+    const auto* member = std::ranges::find_if(override_members, has_name);
+    if (field.key.empty() || member == override_members.end()) {
       std::string known;
-      for (const auto& one : members) known.append(known.empty() ? "" : ", ").append(one.names.front());
+      for (const auto& one : override_members) known.append(known.empty() ? "" : ", ").append(one.names.front());
       return failure::validation(field.key, "is not a limit; the limits are " + known);
     }
     decoder in(given);
     const auto value = in.optional_integer({field.key}, member->least);
     if (in.failed()) return in.fault();
-    if (*member->value && *member->value != value)
+    const auto index = static_cast<std::size_t>(member - override_members.begin());
+    if (named[index] && values[index] != value)
       return failure::validation(field.key, "contradicts another name of the same limit; send one of them");
-    *member->value = value;
-  }
-  return {};
-}
-
-/// Other members, such as a comment, change nothing and are ignored as on every route.
-result<void> check_beside_limits(json_value body, const override_members& members) {
-  constexpr auto groups = std::to_array<std::string_view>({"graph", "quota", "quotas", "ratelimits"});
-  constexpr auto ends =
-      std::to_array<std::string_view>({"expires", "expiry", "expiration", "until", "validuntil", "duration"});
-  for (const auto field : body.as_object()) {
-    if (field.value.is_null()) continue;
-    const auto name = fold_member_name(field.key);
-    if (find_override_member(members, name) != nullptr || std::ranges::count(groups, name) > 0)
-      return failure::validation(field.key, "is not read there; put each limit into 'limits'");
-    if (std::ranges::count(ends, name) > 0) return failure::validation(field.key, "is not supported; use expires_at");
+    named[index] = true;
+    values[index] = value;
   }
   return {};
 }
 
 }  // namespace
 
-result<std::optional<limits_override>> read_quota_override(json_value body, std::int64_t now_unix_ms) {
-  limits_override set;
+result<std::optional<limits_override>> change_quota_override(const std::optional<limits_override>& present,
+                                                             json_value body, std::int64_t now_unix_ms) {
   decoder d(body);
   const auto given = d.object({"limits"});
-  if (!given.present()) d.refuse("limits", "is required and must be an object; {} removes all overrides");
-  if (const auto until = d.optional_text({"expires_at"})) {
-    if (const auto at = parse_instant(*until)) set.expires_ms = at->unix_seconds * 1000;
-    if (set.expires_ms <= now_unix_ms) d.refuse("expires_at", "must be an RFC 3339 time in the future");
+  const bool clears = body["limits"].is_null(), names_expiry = body["expires_at"].present();
+  if (!clears && given.size() == 0 && !names_expiry)
+    d.refuse("limits", "must name a limit, or be null to remove all overrides");
+  const bool keeps = present && !clears && (present->expires_ms == 0 || present->expires_ms > now_unix_ms);
+  auto expires_ms = keeps && !names_expiry ? present->expires_ms : 0;
+  const auto until = d.optional_text({"expires_at"});
+  if (until) {
+    if (const auto at = parse_instant(*until)) expires_ms = at->unix_seconds * 1000;
+    if (expires_ms <= now_unix_ms) d.refuse("expires_at", "must be an RFC 3339 time in the future");
   }
   if (d.failed()) return d.fault();
+  auto values = keeps ? limit_values_of(present->quota, present->rates) : limit_values();
+  if (given.present())
+    if (const auto read = read_override_limits(given, values); !read) return read.error();
+  if (std::ranges::any_of(values, [](const auto& value) { return value.has_value(); }))
+    return std::optional(override_from(values, expires_ms));
+  if (until) return failure::validation("expires_at", "needs a limit: the tenant would have no override");
+  return std::optional<limits_override>();
+}
 
-  std::optional<std::uint64_t> per_minute, per_hour, per_day;
-  const override_members members{
-      {{"collection_count", "max_collections"}, &set.quota.collections},
-      {{"vector_count", "max_vectors"}, &set.quota.points},
-      {{"storage_bytes", "storage", "max_storage_bytes"}, &set.quota.bytes},
-      {{"node_count", "max_nodes"}, &set.quota.graph.nodes},
-      {{"relationship_count", "max_relationships"}, &set.quota.graph.relationships},
-      {{"graph_storage_bytes", "graph_storage"}, &set.quota.graph.bytes},
-      {{"requests_per_month"}, &set.quota.requests_per_month},
-      // To the rate windows 0 means unlimited. A tenant that may send nothing is suspended instead.
-      {{"requests_per_minute"}, &per_minute, 1},
-      {{"requests_per_hour"}, &per_hour, 1},
-      {{"requests_per_day"}, &per_day, 1},
-  };
-  if (const auto read = read_override_limits(given, members); !read) return read.error();
-  if (const auto checked = check_beside_limits(body, members); !checked) return checked.error();
-  set.rates.per_minute = per_minute.value_or(0);
-  set.rates.per_hour = per_hour.value_or(0);
-  set.rates.per_day = per_day.value_or(0);
-  const bool any = std::ranges::any_of(members, [](const auto& member) { return member.value->has_value(); });
-  return any ? std::optional(set) : std::nullopt;
+result<void> check_within_plan(const limits_override& wanted, const tenant_limits& plan) {
+  const auto values = limit_values_of(wanted.quota, wanted.rates), most = limit_values_of(plan.quota, plan.rates);
+  for (std::size_t i = 0; i < values.size(); ++i)
+    if (const auto bound = most[i]; bound && values[i] > bound)
+      return failure::validation(
+          override_members[i].names.front(),
+          "is above the tenant's plan, which allows " + std::to_string(*bound) + "; raise the plan at HiveHub");
+  return {};
 }
 
 }  // namespace waggle::rest

@@ -1,12 +1,15 @@
 #pragma once
-// Decodes the body of PUT /hub/tenant/{id}/quota. Pure; any thread.
+// The body of PUT /hub/tenant/{id}/quota, as a change to a tenant's overrides. Pure; any thread.
 #include "actors/metering/tenant_limits.hpp"
 #include "storage/json/decoder.hpp"
 
 namespace waggle::rest {
 
-/// None if the body sets no limit, which removes the tenant's overrides. An unknown or misplaced limit is therefore
-/// refused: ignoring it would lift the limits that the operator meant to lower.
-result<std::optional<limits_override>> read_quota_override(json_value body, std::int64_t now_unix_ms);
+/// `present` with the limits that the body names; null removes one, or all. None if no limit is left.
+result<std::optional<limits_override>> change_quota_override(const std::optional<limits_override>& present,
+                                                             json_value body, std::int64_t now_unix_ms);
+
+/// VALIDATION_ERROR for a limit in `wanted` that is above the plan, where it would have no effect.
+result<void> check_within_plan(const limits_override& wanted, const tenant_limits& plan);
 
 }  // namespace waggle::rest

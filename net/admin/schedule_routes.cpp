@@ -1,6 +1,7 @@
 // When a user's backups are made by themselves.
 #include "actors/backup/backup_service.hpp"
 #include "actors/backup/backup_schedules.hpp"
+#include "config/settings.hpp"
 #include "net/admin/handlers.hpp"
 #include "net/admin/requests.hpp"
 
@@ -31,25 +32,34 @@ boost::asio::awaitable<result<std::optional<backup_schedule>>> schedule_there(te
   co_return there;
 }
 
-backup_schedule read_schedule(tenant_backup_context& c, decoder& d) {
+/// A member that the body leaves out stays as in `present`; null gives it its default.
+backup_schedule read_schedule(tenant_backup_context& c, decoder& d, const backup_schedule& present) {
+  const auto stays = [&d](std::string_view name) { return !d.root()[name].present(); };
   backup_schedule s;
   s.user = c.scope.who().tenant();
   s.every_hours = static_cast<std::uint32_t>(d.integer({"every_hours"}, 0, 1, backup_schedule::every_hours_max));
   const auto at = d.optional_text({"daily_at"});
   if (at) s.daily_minute = read_minute(*at);
   if (at && !s.daily_minute) d.refuse("daily_at", "must be a time of day in UTC, such as 03:30");
-  if (at.has_value() == (s.every_hours > 0)) d.refuse("every_hours", "is required unless daily_at is given; send exactly one of them");
+  if (stays("every_hours") && stays("daily_at")) {
+    s.every_hours = present.every_hours;
+    s.daily_minute = present.daily_minute;
+  }
+  if (s.daily_minute.has_value() == (s.every_hours > 0)) d.refuse("every_hours", "is required unless daily_at is given; send exactly one of them");
   const auto format = d.optional_text({"format"}), mode = d.optional_text({"mode"});
-  s.incremental = mode == "incremental";
-  s.native = format == "native" || s.incremental;
+  s.incremental = stays("mode") ? present.incremental : mode == "incremental";
+  s.native = s.incremental || (stays("format") ? present.native : format == "native");
   if (format && format != "json" && format != "native") d.refuse("format", "must be json or native");
   if (mode && mode != "full" && mode != "incremental") d.refuse("mode", "must be full or incremental");
   if (s.incremental && format == "json") d.refuse("format", "must be native for incremental backups");
-  const auto full_every = static_cast<std::uint32_t>(d.integer({"full_every"}, full_every_usual, 1, backup_schedule::full_every_max));
+  const auto usual = stays("full_every") && present.incremental ? present.full_every : full_every_usual;
+  const auto full_every = static_cast<std::uint32_t>(d.integer({"full_every"}, usual, 1, backup_schedule::full_every_max));
   s.full_every = s.incremental ? full_every : 1;
-  s.keep = d.integer({"keep"}, 0, 0, backup_schedule::keep_max);
-  s.collections = read_names(c, d);
-  if (s.collections && s.collections->empty()) d.refuse("collections", "must name at least one collection, or be omitted");
+  s.keep = d.integer({"keep"}, stays("keep") ? present.keep : 0, 0, backup_schedule::keep_max);
+  if (const auto most = c.node_config.backup.per_user_max; most != 0 && !stays("keep") && s.keep > most)
+    d.refuse("keep", "must be at most " + std::to_string(most) + " (backup.max_backups_per_user)");
+  s.collections = stays("collections") ? present.collections : read_names(c, d);
+  if (s.collections && s.collections->empty()) d.refuse("collections", "must name at least one collection, or be null for all");
   return s;
 }
 }  // namespace
@@ -67,9 +77,11 @@ answer set_backup_schedule(tenant_backup_context& c) {
   decoder d(body->root());
   const auto user = d.optional_text({"user_id"});
   if (auto own = check_user(c, user); !d.failed() && !own) co_return own.error();
-  auto schedule = read_schedule(c, d);
-  if (d.failed()) co_return d.fault();
   if (c.scope.is_limited()) co_return failure(ec::forbidden, "A key with scopes cannot set the backup schedule, because its backups would displace all others; use a key without scopes");
+  const auto present = co_await schedule_there(c);
+  if (!present) co_return present.error();
+  auto schedule = read_schedule(c, d, present->value_or(backup_schedule()));
+  if (d.failed()) co_return d.fault();
   const auto set = co_await c.backups->schedules.set(std::move(schedule));
   if (!set) co_return told(set.error(), ec::backup_create_error);
   co_return one_schedule("The backup schedule was set", *set);

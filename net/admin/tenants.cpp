@@ -114,12 +114,19 @@ answer tenant_set_quota(tenant_admin_context& c) {
   if (!tenant) co_return tenant.error();
   auto body = co_await read_body(c);
   if (!body) co_return body.error();
-  const auto read = read_quota_override(body->root(), system_clock().unix_ms());
-  if (!read) co_return read.error();
-  const auto& wanted = *read;
-  if (wanted && wanted->quota.graph != graph_limits() && !c.db.all_speak(peer_wire::graph_overrides_since))
+  const auto now_ms = system_clock().unix_ms();
+  // Only what this request names is judged: the plan may have shrunk below an earlier override.
+  const auto alone = change_quota_override(std::nullopt, body->root(), now_ms);
+  const auto named = alone ? *alone : std::nullopt;
+  if (named && named->quota.graph != graph_limits() && !c.db.all_speak(peer_wire::graph_overrides_since))
     co_return format_gate::not_finalized("An override of the graph's quotas");
-  if (const auto done = co_await c.keeper.limit(*tenant, wanted); !done) co_return done.error();
+  if (named && c.hub) {
+    const auto plan = co_await c.hub->quota(*tenant, "");
+    if (plan)
+      if (const auto fits = check_within_plan(*named, with_quota({}, *plan)); !fits) co_return fits.error();
+  }
+  tenant_keeper::limits_edit edit = [root = body->root(), now_ms](const auto& present) { return change_quota_override(present, root, now_ms); };
+  if (const auto done = co_await c.keeper.limit(*tenant, std::move(edit)); !done) co_return done.error();
   const auto account = co_await c.roll.account(*tenant);
   if (!account) co_return account.error();
   const auto limits = co_await c.limits.find(*tenant);

@@ -143,7 +143,8 @@ boost::asio::awaitable<result<principal_ptr>> hub_authenticator::look(http_reque
     if (blocked) co_return failure(ec::auth_rate_limit);
     const auto proof = proof_of(request, **shown);
     if (proof == service_proof::none) co_return failure(ec::auth_service_rejected);
-    const bool must_sign = inbound_.every_request_signed || (!inbound_.accept_unsigned && !signing_.secrets.empty());
+    const bool may_skip = inbound_.accept_unsigned && !request.header("x-hivehub-signature");
+    const bool must_sign = inbound_.every_request_signed || (!may_skip && !signing_.secrets.empty());
     // Once: a second look would find the nonce that the first one left.
     if (!request.identified_before && (proof == service_proof::signature || must_sign)) {
       const auto from = proof == service_proof::signature ? sender::unproven : sender::known;

@@ -160,6 +160,25 @@ answer rename_collection(handler_context& c) {
   co_return json_response(std::move(out));
 }
 
+namespace {
+/// The collection's analysis with the members of `change`. One that is null is left out, and so has its default.
+result<json_value> changed_analysis(json_parser& parser, const std::string& present, json_value change) {
+  if (!change.is_object()) return change;
+  if (change.size() == 0) return failure::validation("text_analysis", "must name a setting to change; null resets one to its default");
+  const auto before = parser.parse(present);
+  if (!before) return before.error();
+  std::string merged;
+  json_writer w(merged);
+  w.begin_object();
+  for (const auto member : before->as_object())
+    if (!change[member.key].present()) w.member_raw(member.key, json_value(member.value).to_text());
+  for (const auto member : change.as_object())
+    if (!member.value.is_null()) w.member_raw(member.key, json_value(member.value).to_text());
+  w.end_object();
+  return parser.parse(merged);
+}
+}  // namespace
+
 answer reindex_collection(handler_context& c) {
   auto body = co_await read_body(c, true);
   if (!body) co_return body.error();
@@ -170,7 +189,10 @@ answer reindex_collection(handler_context& c) {
   read_hnsw(fields, after);
   if (fields.failed()) co_return fields.fault();
   result<bool> analyses = false;
-  const auto analysis = body->root()["text_analysis"];
+  json_parser parser;
+  const auto changed = changed_analysis(parser, (*reader)->schema()->analysis_settings(), body->root()["text_analysis"]);
+  if (!changed) co_return changed.error();
+  const auto analysis = *changed;
   if (!analysis.missing()) analyses = co_await ops::change_text_analysis(c, c.scope.path_value(0), **reader, analysis);
   if (!analyses) co_return analyses.error();
   const std::string_view step = analysis.missing() ? "" : "graph";

@@ -177,7 +177,8 @@ constexpr route_schema schemas[] = {
     {"DELETE /collections/{name}/snapshots/{id}", "{collection: string, snapshot_id: string, status: string}", "", ""},
     {"POST /collections/{name}/snapshots/{id}/restore", "{collection: string, snapshot_id: string, status: string}", "", ""},
     {"POST /collections/{name}/reindex", "{job_id: string, collection: string, state: \"running\" | \"completed\", params: Hnsw, text_analysis?: TextAnalysis, progress: number}",
-     "{m?: integer, ef_construction|ef_construct?: integer, ef_search?: integer, text_analysis?: TextAnalysis}", ""},
+     "{m?: integer, ef_construction|ef_construct?: integer, ef_search?: integer, text_analysis?: {language?: string | null, tokenizer?: \"standard\" | \"code\" | \"basic\" | null,"
+     " accent_folding?: boolean | null, stop_words?: boolean | [string] | null, fields?: object | null}}", ""},
     {"POST /collections/{name}/reencode", "{job_id: string, collection: string, state: \"running\" | \"completed\", target_encoding: string, progress: number}",
      "{target_encoding: \"sq8\" | \"pq\" | \"binary\" | \"fp32\"}", ""},
     {"POST /collections/{name}/ttl", "{collection: string, ttl_secs: integer | null, status: string}", "{ttl_secs: integer | null}", ""},
@@ -242,7 +243,7 @@ constexpr route_schema schemas[] = {
     {"POST /auth/introspect", "{active: boolean, scope?: string, sub?: string, exp?: integer, username?: string}", "{token: string}", ""},
     {"POST /auth/validate-password", "{valid: boolean, errors: [string], strength: integer, strength_label: string}", "{password: string, username?: string}", ""},
     {"POST /auth/keys", "{api_key: string, id: string, name: string, permissions: [string], scopes: any, allowed_functions: [string] | null, expires_at: integer | null, warning: string, tenant_id?: string}",
-     "{name: string, permissions?: [string], allowed_functions?: [string], scopes?: [{collection: string, permissions?: [string]}], expires_in?: integer, tenant_id?: string, kind?: string,"
+     "{name: string, permissions?: [string], allowed_functions?: [string], scopes?: [{collection: string, permissions?: [string]}], expires_in?: integer, tenant_id?: string, operator?: boolean, kind?: string,"
      " rate_limits?: {requests_per_minute|per_minute?: integer, requests_per_hour|per_hour?: integer}}", ""},
     {"GET /auth/keys", "{keys: [Key]}", "", ""},
     {"GET /auth/keys/{id}/usage", "{key: Key, buckets: [{date: string, count: integer}], window_total: integer}", "", "window?: integer"},
@@ -252,8 +253,7 @@ constexpr route_schema schemas[] = {
     {"GET /auth/unsettled", "{accounts: [{kind: string, id: string, name: string, permissions: [string], created_at: integer, state: string}]}", "", ""},
     {"PUT /auth/keys/{id}/owner", "{operator: boolean, tenant_id: string | null}", "{operator?: boolean, tenant_id?: string}", ""},
     {"PUT /auth/users/{name}/owner", "{operator: boolean, tenant_id: string | null}", "{operator?: boolean, tenant_id?: string}", ""},
-    {"GET /cluster/security", "{unsafe_settings: [{key: string, risk: string, remedy: string}]}", "", ""},
-    {"POST /auth/users", "User", "{username: string, password: string, roles?: [string], tenant_id?: string}", ""},
+    {"POST /auth/users", "User", "{username: string, password: string, roles?: [string], tenant_id?: string, operator?: boolean}", ""},
     {"GET /auth/users", "{users: [User]}", "", ""},
     {"DELETE /auth/users/{name}", "Done", "", ""},
     {"PUT /auth/users/{name}/password", "Done", "{password|new_password: string, current_password|old_password?: string}", ""},
@@ -277,8 +277,8 @@ constexpr route_schema schemas[] = {
      "user_id?: string, name?: string, checksum?: string, upload?: string, offset?: integer, size?: integer", "OneJob"},
     {"POST /hub/backups/{id}/consolidate", "OneBackup", "", "user_id?: string", "OneJob"},
     {"GET /hub/backups/schedule", "OneSchedule", "", "user_id?: string"},
-    {"PUT /hub/backups/schedule", "OneSchedule", "{user_id?: string, every_hours?: integer, daily_at?: string, format?: \"json\" | \"native\", mode?: \"full\" | \"incremental\","
-     " full_every?: integer, keep?: integer, collections?: [string] | null}", ""},
+    {"PUT /hub/backups/schedule", "OneSchedule", "{user_id?: string, every_hours?: integer | null, daily_at?: string | null, format?: \"json\" | \"native\" | null, mode?: \"full\" | \"incremental\" | null,"
+     " full_every?: integer | null, keep?: integer | null, collections?: [string] | null}", ""},
     {"DELETE /hub/backups/schedule", "OneSchedule", "", "user_id?: string"},
     {"GET /hub/jobs", "{success: boolean, message: string, jobs: [BackupJob]}", "", "user_id?: string"},
     {"GET /hub/jobs/{id}", "OneJob", "", "user_id?: string"},
@@ -299,11 +299,12 @@ constexpr route_schema schemas[] = {
     {"POST /hub/tenant/{id}/resume", "TenantState", "", ""},
     {"POST /hub/tenant/{id}/hibernate", "TenantState", "", ""},
     {"POST /hub/tenant/{id}/wake", "TenantState", "", ""},
-    {"PUT /hub/tenant/{id}/quota", "Quota", "{limits: {vector_count|VectorCount?: integer, collection_count|CollectionCount?: integer, storage_bytes|storage|StorageBytes?: integer, requests_per_month?: integer, requests_per_minute?: integer,"
-     " requests_per_hour?: integer, requests_per_day?: integer, node_count|max_nodes?: integer, relationship_count|max_relationships?: integer,"
-     " graph_storage_bytes|graph_storage?: integer}, expires_at?: string}", ""},
+    {"PUT /hub/tenant/{id}/quota", "Quota", "{limits?: {vector_count|VectorCount|max_vectors?: integer | null, collection_count|CollectionCount|max_collections?: integer | null,"
+     " storage_bytes|storage|StorageBytes|max_storage_bytes?: integer | null, requests_per_month?: integer | null, requests_per_minute?: integer | null,"
+     " requests_per_hour?: integer | null, requests_per_day?: integer | null, node_count|max_nodes?: integer | null, relationship_count|max_relationships?: integer | null,"
+     " graph_storage_bytes|graph_storage?: integer | null} | null, expires_at?: string | null}", ""},
     {"GET /hub/tenant/{id}/ip_lists", "IpLists", "", ""},
-    {"PUT /hub/tenant/{id}/ip_lists", "IpLists", "IpLists", ""},
+    {"PUT /hub/tenant/{id}/ip_lists", "IpLists", "{tenant_id?: string, allowlist?: [string] | null, blocklist?: [string] | null}", ""},
     {"GET /hub/migration", "{collections: [object], total: integer, plan_id: string | null}", "", ""},
     {"POST /hub/migration/plan", "object", "{default_owner: string, map?: {*: string}, dry_run?: boolean}", ""},
     {"POST /hub/migration/execute", "Migration", "{plan_id: string}", ""},

@@ -19,6 +19,10 @@ def test_a_key_for_an_agent(world):
     assert mcp.use("insert_text", collection_name="docs", text="Bees sleep, too.")["status"] == "inserted"
     assert mcp.use("search", collection="docs", query="sleep")["total"] == 1
     assert client.get("/collections").code == "FORBIDDEN"
+
+
+def test_graph_writes_let_an_agent_write_but_not_delete(make_world):
+    mcp = Mcp(make_world(**{"mcp.graph_writes": "true"}).start().key_client(kind="mcp"))
     assert mcp.use("execute_cypher", query="CREATE ()")["stats"]["nodes_created"] == 1
     deletion = {"name": "execute_cypher", "arguments": {"query": "MATCH (n) DELETE n"}}
     assert mcp.send("tools/call", deletion).json()["error"]["code"] == -32003

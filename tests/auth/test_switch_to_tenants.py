@@ -118,7 +118,7 @@ def test_the_node_always_has_an_operator(world):
 
 
 def test_accounts_keep_their_scope_across_a_switch_back(tenants):
-    operator = tenants.user("auditor", roles=["ReadOnly"])
+    operator = tenants.user("auditor", roles=["ReadOnly"], operator=True)
     own, other = (tenants.key(tenant_id=tenant, permissions=["ADMIN"]) for tenant in (ACME, BIRCH))
     for key in MULTI_TENANT:
         del tenants.node.settings[key]
@@ -137,7 +137,7 @@ def test_under_hivehub_only_a_new_key_is_an_operators(world, hub):
     world.node.restart()
     assert acting_for(world, old["api_key"], tenant).get("/collections").status == 403
     assert settle(world, "key", old["id"], "--tenant", tenant) == 4
-    acting_for(world, world.key()["api_key"], tenant).ok("GET", "/collections")
+    acting_for(world, world.key(operator=True)["api_key"], tenant).ok("GET", "/collections")
 
 
 def test_every_node_of_a_cluster_agrees(make_node):

@@ -40,7 +40,7 @@ def test_lists_of_a_tenant(world):
             root = world.root()
             mine, theirs = (world.key_client(by=root, tenant_id=id, permissions=["ADMIN"]) for id in (tenant, other))
     assert ask(mine, "198.51.100.1", route).code == "FORBIDDEN", "it is the operator's"
-    root.ok("PUT", route, {})
+    root.ok("PUT", route, {"allowlist": None, "blocklist": []})
     assert root.ok("GET", route)["allowlist"] == [] and ask(mine, "203.0.113.1").status == 200
 
 
@@ -89,6 +89,7 @@ def test_the_command_line(world):
     lists = {"tenant_id": tenant, "allowlist": ["10.0.0.0/8", "::1"], "blocklist": ["10.6.6.6"]}
     assert run(world, *command, "--allow", "10.0.0.0/8,::1", "--block", "10.6.6.6") == (0, lists)
     assert run(world, *command) == (0, lists)
+    assert run(world, *command, "--block", "10.7.7.7") == (0, {**lists, "blocklist": ["10.7.7.7"]})
+    assert run(world, *command, "--clear", "--allow", "::1") == (0, {**lists, "allowlist": ["::1"], "blocklist": []})
     assert run(world, *command, "--clear")[1]["allowlist"] == []
-    assert run(world, *command, "--clear", "--allow", "::1")[0] == 2
     assert run(world, "tenant", "ip-lists", "x")[0] == 1

@@ -142,7 +142,7 @@ def test_local_operators_beside_hivehub(hub, beside):
     assert root.post("/auth/keys", {"name": "n", "tenant_id": acme}).code == "FORBIDDEN"
     assert root.post("/auth/users", {"username": "annie", "password": "a password of the tests", "tenant_id": acme}).status == 400
     asked = hub.asked()
-    scraper = beside.key_client(by=root, permissions=["ADMIN"], allowed_functions=["metrics"])
+    scraper = beside.key_client(by=root, permissions=["ADMIN"], allowed_functions=["metrics"], operator=True)
     assert scraper.get("/metrics").status == 200 and scraper.get("/cluster/tenants").code == "FUNCTION_NOT_ALLOWED"
     assert hub.asked() == asked  # HiveHub is not asked about local keys
     for wrong in ("wk_" + "0" * 12 + "_" + "0" * 32, "hh_live_" + "0" * 32):

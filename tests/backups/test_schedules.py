@@ -35,7 +35,8 @@ def test_a_schedule_is_checked_and_shown(client):
     for wrong, field in (({}, "every_hours"), ({"every_hours": 0}, "every_hours"), ({"every_hours": 1, "daily_at": "03:00"}, "every_hours"),
                          ({"daily_at": "3:00"}, "daily_at"), ({"every_hours": 1, "mode": "some"}, "mode"), ({"every_hours": 1, "format": "tar"}, "format"),
                          ({"every_hours": 1, "mode": "incremental", "format": "json"}, "format"), ({"every_hours": 1, "full_every": 33}, "full_every"),
-                         ({"every_hours": 1, "collections": []}, "collections"), ({"every_hours": 1, "keep": -1}, "keep")):
+                         ({"every_hours": 1, "collections": []}, "collections"), ({"every_hours": 1, "keep": -1}, "keep"),
+                         ({"every_hours": 1, "keep": 11}, "keep")):
         answer = client.put("/hub/backups/schedule", wrong)
         assert answer.status == 400 and answer.json()["details"]["field"] == field, (wrong, answer)
     assert schedule(client) is None
@@ -86,11 +87,14 @@ def test_one_that_fails_says_why(later):
 
 def test_the_command_line(client, ctl):
     assert "No backup schedule is set" in ctl("backup", "schedule")
-    assert "incremental" in ctl("backup", "schedule", "--every-hours", "24", "--incremental", "--keep", "14")
-    assert json.loads(ctl("backup", "schedule", "--output", "json"))["schedule"]["keep"] == 14
-    ctl("backup", "schedule", "--incremental", code=2)
+    ctl("backup", "schedule", "--incremental", code=1)
+    assert "incremental" in ctl("backup", "schedule", "--every-hours", "24", "--incremental", "--keep", "8")
+    assert json.loads(ctl("backup", "schedule", "--output", "json"))["schedule"]["keep"] == 8
     for no_backup in ("schedule", ""):
         ctl("backup", "delete", no_backup, "--yes", code=2)
-    assert schedule(client)["keep"] == 14
+    ctl("backup", "schedule", "--full-every", "3")
+    assert [schedule(client)[name] for name in ("every_hours", "mode", "full_every", "keep")] == [24, "incremental", 3, 8]
+    ctl("backup", "schedule", "--clear", "--keep", "2")
+    assert [schedule(client)[name] for name in ("every_hours", "mode", "format", "keep")] == [24, "full", "json", 2]
     ctl("backup", "schedule", "--off")
     assert schedule(client) is None

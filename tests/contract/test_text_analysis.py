@@ -244,7 +244,11 @@ def test_a_reindex_gives_the_scores_of_a_new_collection_and_searches_go_on(node)
 
     assert client.ok("POST", "/collections/docs/reindex", {"ef_search": 50})["state"] == "completed"
     assert client.ok("GET", "/collections/docs")["text_analysis"] == BASIC
-    request = ("POST", "/collections/docs/reindex", {"text_analysis": {"language": "german"}, "m": 20})
+    request = (
+        "POST",
+        "/collections/docs/reindex",
+        {"text_analysis": {"language": "german", "tokenizer": None, "accent_folding": None}, "m": 20},
+    )
     assert client.ok(*request, headers={"X-Waggle-Request-Id": "once"})["state"] == "running"
     queries = ("Baum", "Haus grun", '"Gärten und" Nummer7', "stad*")
     deadline = time.monotonic() + 120

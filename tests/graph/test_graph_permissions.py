@@ -210,7 +210,7 @@ def test_mcp_gives_no_way_around(local):
     for key, refused in (
         ({"permissions": ["read"]}, "WD"),
         ({"permissions": ["read", "write"]}, "D"),
-        ({"permissions": ["MCP"]}, "D"),
+        ({"permissions": ["MCP"]}, "WD"),
         ({"permissions": ["ADMIN"], "scopes": scopes}, "RWD"),
     ):
         agent = Mcp(local_key(local, **key).client)

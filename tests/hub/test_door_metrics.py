@@ -102,7 +102,7 @@ def test_keys_looked_for_in_memory(start_world):
 
 def test_service_requests_by_proof(start_world):
     from test_limits import SIGNING_ENVIRONMENT, signed
-    world = start_world(environment=SIGNING_ENVIRONMENT, **{"hub.inbound.allow_literal_true": "true",
+    world = start_world(environment=SIGNING_ENVIRONMENT, **{"hub.inbound.allow_literal_true": "true", "hub.signing.accept_unsigned": "true",
                                                             "hub.inbound.allowed_peers": "127.0.0.1"})
     acme, client = world.users["acme"], world.node.client()
     world.service(acme).ok("GET", "/collections")

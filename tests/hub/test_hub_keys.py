@@ -7,6 +7,7 @@ import pytest
 from cluster_world import INBOUND_SECRET
 from mock_hub import SERVICE_KEY
 from node import built
+from test_limits import SIGNING_ENVIRONMENT
 
 
 @pytest.fixture
@@ -77,6 +78,16 @@ def test_what_can_go_wrong(world, ctl):
     assert code == 4 and "node does not know yet" in said
     assert world.client("acme").get("/collections").status == 200
     assert ctl("revoke", key, "--yes")[0] == 0
+    assert world.client("acme").get("/collections").code == "AUTH_INVALID_KEY"
+
+
+@pytest.mark.parametrize("inbound", [INBOUND_SECRET, None])
+def test_a_revocation_is_signed_for_a_node_with_a_signing_secret(world, ctl, inbound):
+    world.node.environment |= SIGNING_ENVIRONMENT
+    world.node.restart()
+    world.client("acme").ok("GET", "/collections")
+    environment = {**SIGNING_ENVIRONMENT, "HIVEHUB_INBOUND_SERVICE_SECRET": inbound}
+    assert ctl("revoke", world.keys["acme"]["id"], "--yes", environment=environment)[0] == 0
     assert world.client("acme").get("/collections").code == "AUTH_INVALID_KEY"
 
 

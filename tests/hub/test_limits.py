@@ -120,13 +120,15 @@ def signed(method, path, body="", query="", user="", version=2, **change):
 
 @pytest.fixture
 def signing_world(start_world):
-    return start_world(environment=SIGNING_ENVIRONMENT)
+    return start_world(environment=SIGNING_ENVIRONMENT, **{"hub.signing.accept_v1": "true"})
 
 
 @pytest.mark.parametrize("required", ["none", "service"])
-def test_a_signature_is_needed_only_where_it_is_the_proof(start_world, required):
-    world = start_world(environment=SIGNING_ENVIRONMENT, **{"hub.signing.required": required})
+def test_with_accept_unsigned_another_proof_is_enough(start_world, required):
+    world = start_world(environment=SIGNING_ENVIRONMENT, **{"hub.signing.required": required, "hub.signing.accept_unsigned": "true"})
     assert world.service().get("/health").status == world.client("acme").get("/health").status == 200
+    wrongly_signed = signed("GET", "/other", **{"x-hivehub-service": INBOUND_SECRET})
+    assert world.node.client().get("/health", headers=wrongly_signed).code == "AUTH_SIGNATURE_INVALID"
     assert world.service(secret="true").get("/health").code == "AUTH_SERVICE_REJECTED"
     assert world.node.client().get("/health", headers=signed("GET", "/health")).status == 200
     assert world.node.client().get("/health", headers=signed("GET", "/other")).code == "AUTH_SIGNATURE_INVALID"

@@ -101,11 +101,12 @@ def test_an_unusable_public_key_stops_the_start(start_world):
         start_world(**{"hub.entitlement.public_key": "AAAA"})
 
 
-def test_the_shared_secret_can_be_made_insufficient(start_world):
-    settings = {"hub.signing.accept_unsigned": "false"}
-    assert start_world(**settings).service().get("/health").status == 200, "there is no signing secret"
-    world = start_world(environment=SIGNING_ENVIRONMENT, **settings)
+def test_a_signing_secret_demands_signatures_of_version_2(start_world):
+    assert start_world().service().get("/health").status == 200, "there is no signing secret"
+    world = start_world(environment=SIGNING_ENVIRONMENT)
     assert world.service().get("/health").code == "AUTH_SIGNATURE_INVALID"
+    old = world.node.client(headers=signed("GET", "/health", version=1)).get("/health")
+    assert old.status == 401 and "hub.signing.accept_v1" in old.text
     for path, status in (("/health", 200), ("/other", 401)):
         headers = signed("GET", path, **{"x-hivehub-service": INBOUND_SECRET})
         assert world.node.client(headers=headers).get("/health").status == status

@@ -106,7 +106,7 @@ def test_an_operator_lowers_limits(world):
     refused()
     world.node.restart()
     refused()
-    assert limit(world, {}).json()["vectors"]["limit"] == 1000000000
+    assert limit(world, None).json()["vectors"]["limit"] == 1000000000
     fill(world.client("acme"), 3, first=20)
 
 
@@ -127,7 +127,10 @@ def test_limits_of_an_operator_end(world):
 def test_an_operator_never_raises_what_hivehub_gives(start_world):
     world = start_world(**{"hub.paths.get_quota": "GET /api/internal/{service}/user/{user_id}/quota"})
     world.hub.control("POST", f"/quotas/{world.users['acme']}", {"limits": {"vector_count": 2}})
-    assert limit(world, {"vector_count": 100}).json()["vectors"]["limit"] == 2
+    refused = limit(world, {"vector_count": 100})
+    assert refused.status == 400 and "plan, which allows 2" in refused.text
+    assert limit(world, {"vector_count": 1}).json()["vectors"]["limit"] == 1
+    assert limit(world, {"vector_count": 2}).json()["vectors"]["limit"] == 2
 
 
 @pytest.mark.parametrize("body,field", [({}, "limits"), ({"limits": 1}, "limits"), ({"limits": {"vector_count": -1}}, "vector_count"),

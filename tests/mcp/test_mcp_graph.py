@@ -93,7 +93,7 @@ def test_a_statement_needs_the_class_of_what_it_does(world):
     admin = Mcp(world.client("acme"))
     statements = {"R": "MATCH (n) RETURN n", "W": "MATCH (n) SET n.seen = true", "D": "MATCH (n) DETACH DELETE n"}
     after = {"R": [[None]], "W": [[True]], "D": []}
-    for permission, classes in (("READ_ONLY", "R"), ("MCP", "RW"), ("READ_WRITE", "RWD")):
+    for permission, classes in (("READ_ONLY", "R"), ("MCP", "R"), ("READ_WRITE", "RWD")):
         client = world.client(world.hub.key(world.users["acme"], permission))
         for needed, query in statements.items():
             rows(admin, "MATCH (n) DELETE n")

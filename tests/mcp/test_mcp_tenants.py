@@ -39,6 +39,8 @@ def test_a_key_sees_what_it_may_call_and_calls_nothing_else(world, permission):
     key = world.hub.key(world.users["acme"], permission)
     mcp = Mcp(world.client(key))
     allowed = [name for name in sorted(CORE) if CLASSES.get(name, "R") in MAY[permission]]
+    if permission == "MCP":
+        allowed = [name for name in allowed if name not in ("create_node", "create_relationship")]
     assert list(mcp.tools()) == allowed
     for name in CORE:
         admin.client.request("DELETE", "/collections/docs")

@@ -58,7 +58,7 @@ def test_an_unconfirmed_key_makes_only_unconfirmed_keys(upgraded):
     key = upgraded.client(upgraded.manifest["credentials"]["reader_key"])
     path = f"/auth/keys/{key.ok('GET', '/auth/me')['key_id']}/permissions"
     upgraded.operator().ok("PUT", path, {"permissions": ["read", "manage_api_keys"]})
-    key.ok("POST", "/auth/keys", {"name": "child"})
+    key.ok("POST", "/auth/keys", {"name": "child", "operator": True})
     assert unsettled(upgraded)["child"] == "unconfirmed"
 
 

@@ -94,6 +94,6 @@ def test_a_collection_keeps_its_text_analysis_until_it_is_reindexed(upgraded):
     assert dancing and not found("creme")
     assert client.ok("GET", "/collections/texts")["text_analysis"]["tokenizer"] == "basic"
     upgraded.operator().ok("POST", "/cluster/upgrade/finalize")
-    client.ok("POST", "/collections/texts/reindex", {"text_analysis": {}})
+    client.ok("POST", "/collections/texts/reindex", {"text_analysis": {"tokenizer": None, "accent_folding": None}})
     wait_for(lambda: found("creme") == {"accent"}, "the reindex")
     assert found("dances") == dancing

@@ -34,7 +34,7 @@ void print_schedule(std::ostream& out, json_value root) {
 }  // namespace
 
 backup_schedule_command::backup_schedule_command(CLI::App& backup)
-    : command_(backup.add_subcommand("schedule", "Show, set or remove the backup schedule")) {
+    : command_(backup.add_subcommand("schedule", "Show, change or remove the backup schedule")) {
   command_->fallthrough();
   auto* hours = command_->add_option("--every-hours", every_hours_, "Time between backups: hours, or a duration such as 7d")
                     ->transform(as_hours())->check(CLI::PositiveNumber);
@@ -45,6 +45,7 @@ backup_schedule_command::backup_schedule_command(CLI::App& backup)
   command_->add_option("--full-every", full_every_, "With --incremental, make every Nth backup a full one (default 7)")->check(CLI::PositiveNumber)->excludes(off);
   command_->add_option("--keep", keep_, "Number of scheduled backups to keep (default: the node's retention limit)")->check(CLI::PositiveNumber)->excludes(off);
   command_->add_option("--collections", collections_, "Back up only these comma-separated collections")->delimiter(',')->excludes(off);
+  command_->add_flag("--clear", clear_, "Reset the options that this command does not name, except the time")->excludes(off);
 }
 
 bool backup_schedule_command::parsed() const { return command_->parsed(); }
@@ -56,11 +57,17 @@ std::string backup_schedule_command::request(const std::string& user) const {
   if (!user.empty()) w.member("user_id", user);
   if (every_hours_ > 0) w.member("every_hours", every_hours_);
   if (!daily_at_.empty()) w.member("daily_at", daily_at_);
-  if (!format_.empty()) w.member("format", format_);
-  if (incremental_) w.member("mode", "incremental");
-  if (full_every_ > 0) w.member("full_every", full_every_);
-  if (keep_ > 0) w.member("keep", keep_);
-  if (!collections_.empty()) w.member("collections", collections_);
+  const auto option = [&](std::string_view name, bool is_named, const auto& value) {
+    if (is_named)
+      w.member(name, value);
+    else if (clear_)
+      w.key(name).null();
+  };
+  option("format", !format_.empty(), format_);
+  option("mode", incremental_, std::string_view("incremental"));
+  option("full_every", full_every_ > 0, full_every_);
+  option("keep", keep_ > 0, keep_);
+  option("collections", !collections_.empty(), collections_);
   w.end_object();
   return body;
 }
@@ -68,9 +75,8 @@ std::string backup_schedule_command::request(const std::string& user) const {
 outcome<exit_code> backup_schedule_command::run(command_context& context, const std::string& user) const {
   auto api = context.api();
   const std::string path = "/hub/backups/schedule", target = path + (user.empty() ? "" : "?user_id=" + encode_segment(user));
-  const bool sets = every_hours_ > 0 || !daily_at_.empty();
-  const bool says_how = incremental_ || !format_.empty() || full_every_ > 0 || keep_ > 0 || !collections_.empty();
-  if (says_how && !sets) return command_failure(exit_code::usage, "These options need --every-hours or --daily-at");
+  const bool sets = every_hours_ > 0 || !daily_at_.empty() || incremental_ || !format_.empty() || full_every_ > 0 || keep_ > 0 ||
+                    !collections_.empty() || clear_;
   const auto root = off_ ? api.del(target) : sets ? api.put(path, request(user)) : api.get(target);
   if (!root) return root.error();
   if (context.json())

@@ -25,7 +25,7 @@ class backup_schedule_command {
   std::string daily_at_, format_;
   std::vector<std::string> collections_;
   std::uint64_t every_hours_ = 0, full_every_ = 0, keep_ = 0;
-  bool incremental_ = false, off_ = false;
+  bool incremental_ = false, off_ = false, clear_ = false;
 };
 
 }  // namespace waggle::ctl

@@ -250,7 +250,8 @@ struct command_line {
     c->add_option("--function", key.functions, "Restrict the key to these comma-separated functions")->delimiter(',');
     c->add_option("--collection", key.collections, "Restrict the key to these comma-separated collections")->delimiter(',');
     c->add_option("--tenant", key.tenant, "Tenant that the key is bound to")->type_name("UUID");
-    c->add_option("--expires-in", key.expires_in_seconds, "Lifetime of the key: seconds, or a duration such as 30d (default: never expires)")
+    c->add_flag("--operator", key.as_operator, "Let the key act for every tenant")->excludes("--tenant");
+    c->add_option("--expires-in", key.expires_in_seconds, "Lifetime of the key: seconds, or a duration such as 30d (default: as long as the caller's)")
         ->transform(as_seconds())->check(CLI::PositiveNumber);
     c->add_option("--kind", key.kind, "Type of the key (default api)")->check(CLI::IsMember({"api", "mcp"}));
     keys_list = keys->add_subcommand("list", "List API keys without their secrets");
@@ -292,7 +293,7 @@ struct command_line {
     c->add_option("tenant", ip_lists.tenant, "UUID of the tenant")->required();
     c->add_option("--allow", ip_lists.allow, "Allow only these comma-separated addresses and networks")->delimiter(',');
     c->add_option("--block", ip_lists.block, "Block these comma-separated addresses and networks")->delimiter(',');
-    c->add_flag("--clear", ip_lists.clear, "Remove the tenant's IP rules")->excludes("--allow")->excludes("--block");
+    c->add_flag("--clear", ip_lists.clear, "Remove the lists that this command does not name");
     tenant_list = tenant->add_subcommand("list", "List tenants and their usage");
     tenant_show = tenant->add_subcommand("show", "Describe a tenant");
     tenant_cleanup = tenant->add_subcommand("cleanup", "Erase a tenant and its data");
@@ -309,7 +310,7 @@ struct command_line {
       tenant_acts.push_back(tenant->add_subcommand(name, help)->fallthrough());
       tenant_acts.back()->add_option("tenant", tenant_id, "UUID of the tenant")->required();
     }
-    auto* q = tenant_quota = tenant->add_subcommand("quota", "Show a tenant's limits, or replace all its overrides, which can only lower them");
+    auto* q = tenant_quota = tenant->add_subcommand("quota", "Show a tenant's limits, or override those that are named");
     q->add_option("tenant", quota.tenant, "UUID of the tenant")->required();
     for (const char* name : {"collection_count", "vector_count", "storage_bytes", "requests_per_month", "requests_per_minute",
                              "requests_per_hour", "requests_per_day", "node_count", "relationship_count", "graph_storage_bytes"}) {
@@ -319,8 +320,8 @@ struct command_line {
       std::replace(help.begin(), help.end(), '_', ' ');
       q->add_option(option, quota.limits[name], help);
     }
-    q->add_option("--expires-at", quota.expires_at, "When the overrides expire, such as 2026-01-31T12:00:00Z (default: never)");
-    q->add_flag("--clear", quota.clear, "Remove the operator's overrides");
+    q->add_option("--expires-at", quota.expires_at, "When the overrides expire, such as 2026-01-31T12:00:00Z, or never");
+    q->add_flag("--clear", quota.clear, "Remove the overrides that this command does not name");
     for (auto* command : {c, tenant_list, tenant_show, tenant_cleanup, q}) command->fallthrough();
     tenant_copies.emplace(*tenant);
   }

@@ -15,22 +15,45 @@ finding judge_unsettled_account(json_value account) {
           "run `wagglectl accounts settle " + named + "` with --tenant UUID, --operator or --remove"};
 }
 
-finding judge_unsafe_setting(json_value setting) {
-  const auto key = shown(setting["key"]) + ": ";
-  return {"settings", verdict::warning, key + shown(setting["risk"]), key + shown(setting["remedy"])};
-}
-
-void judge_each(const outcome<json_value>& response, std::string_view member, finding (*judge)(json_value),
-                const finding& if_none, std::vector<finding>& out) {
-  if (!response || !(*response)[member].is_array()) {
+void examine_unsettled_accounts(node_api& api, std::vector<finding>& out) {
+  const auto response = api.get("/auth/unsettled");
+  if (!response || !(*response)["accounts"].is_array()) {
     const command_failure no_list(exit_code::failed, "the response has no list");
-    out.push_back(not_checked(if_none.check, response ? no_list : response.error()));
+    out.push_back(not_checked("accounts", response ? no_list : response.error()));
     return;
   }
-  const auto before = out.size();
-  const auto list = (*response)[member];
-  for (const auto item : list.as_array()) out.push_back(judge(json_value(item)));
-  if (out.size() == before) out.push_back(if_none);
+  const auto list = (*response)["accounts"];
+  for (const auto item : list.as_array()) out.push_back(judge_unsettled_account(json_value(item)));
+  if (list.size() == 0) out.push_back({"accounts", verdict::ok, "each has a tenant or an operator's grant", ""});
+}
+
+/// Appends the operators among the users or keys of a listing.
+void add_operators(json_value accounts, std::vector<std::string>& names) {
+  if (!accounts.is_array()) return;
+  for (const auto item : accounts.as_array()) {
+    const json_value account(item);
+    if (!account["operator"].is_bool() || !account["operator"].as_bool()) continue;
+    if (account["username"].present())
+      names.push_back("user " + shown(account["username"]));
+    else if (shown(account["rotation_status"]) != "expired")
+      names.push_back("key " + shown(account["id"]) + " (" + shown(account["name"]) + ")");
+  }
+}
+
+finding examine_operators(node_api& api) {
+  std::vector<std::string> names;
+  for (const std::string kind : {"users", "keys"}) {
+    const auto response = api.get("/auth/" + kind);
+    if (!response) return not_checked("operators", response.error());
+    add_operators((*response)[kind], names);
+  }
+  if (names.empty()) return {"operators", verdict::skipped, "no local account acts for other tenants", ""};
+  std::string detail;
+  for (const auto& name : names) detail.append(detail.empty() ? "" : ", ").append(name);
+  return {"operators", verdict::ok, detail + " can act for every tenant",
+          names.size() == 1
+              ? ""
+              : "if one should not, run `wagglectl accounts settle` for it with --tenant UUID or --remove"};
 }
 
 }  // namespace
@@ -44,10 +67,8 @@ finding not_checked(const std::string& check, const command_failure& why) {
 }
 
 void examine_security(node_api& api, std::vector<finding>& out) {
-  judge_each(api.get("/auth/unsettled"), "accounts", judge_unsettled_account,
-             {"accounts", verdict::ok, "each has a tenant or an operator's grant", ""}, out);
-  judge_each(api.get("/cluster/security"), "unsafe_settings", judge_unsafe_setting,
-             {"settings", verdict::ok, "no unsafe setting for signatures, leases or MCP", ""}, out);
+  examine_unsettled_accounts(api, out);
+  out.push_back(examine_operators(api));
 }
 
 }  // namespace waggle::ctl

@@ -7,6 +7,7 @@
 #include "base/uuid.hpp"
 #include "net/hub/hub_access_keys.hpp"
 #include "net/hub/hub_wire.hpp"
+#include "net/hub/outbound_signature.hpp"
 #include "net/hub/sdk_wire.hpp"
 #include "tools/wagglectl/commands.hpp"
 #include "tools/wagglectl/hub_connection.hpp"
@@ -18,7 +19,7 @@ namespace {
 
 struct hub_link {
   hub_settings hub;
-  std::vector<std::string> node_secrets;  ///< each proves to the node that HiveHub speaks
+  inbound_settings inbound;  ///< what proves to the node that HiveHub speaks
   std::string keys_path;
   http_client client;
 };
@@ -37,7 +38,7 @@ outcome<hub_link> connect(const command_context& context, const std::string& con
   if (hub.sdk) *path = hub_sdk::access_keys_path;
   auto client = connect_to_hub(hub, context.client.timeout_ms);
   if (!client) return client.error();
-  return hub_link{hub, node->inbound.secrets, std::move(*path), std::move(*client)};
+  return hub_link{hub, node->inbound, std::move(*path), std::move(*client)};
 }
 
 command_failure refusal(const http_response& response) {
@@ -116,7 +117,10 @@ outcome<void> tell_node(const command_context& context, const hub_link& link, co
   json_writer(request.body).begin_object().key("events").begin_array().begin_object().member("id", new_uuid_v7())
       .member("type", "key.revoked").member("key_id", id).member("at", format_rfc3339(system_clock().unix_ms()))
       .end_object().end_array().end_object();
-  request.headers.emplace_back("x-hivehub-service", link.node_secrets.front());
+  request.headers.emplace_back("x-hivehub-service", link.inbound.secrets.empty() ? "true" : link.inbound.secrets.front());
+  if (const auto& secrets = link.inbound.signing_secrets; !secrets.empty())
+    for (auto& header : outbound_signature(secrets.front(), request.method, request.target, request.body, signature_version::v2))
+      request.headers.push_back(std::move(header));
   request.send_token = false;
   request.repeatable = true;  // the event counts once
   http_client node(context.where, context.client);
@@ -204,9 +208,9 @@ outcome<exit_code> run_hub_keys_revoke(command_context& context, const hub_key_o
   if (!link) return link.error();
   const auto stake = "key '" + printable(options.id) + "'";
   const bool sdk = link->hub.sdk;  // the node then caches none of HiveHub's keys
-  if (!sdk && link->node_secrets.empty())
+  if (!sdk && link->inbound.secrets.empty() && link->inbound.signing_secrets.empty())
     return command_failure(exit_code::usage, "The node could not be told that the key is revoked: there is no inbound secret",
-                           "set HIVEHUB_INBOUND_SERVICE_SECRET to the node's inbound secret");
+                           "set HIVEHUB_INBOUND_SERVICE_SECRET or HIVEHUB_SIGNING_SECRET as for the node");
   if (context.global.dry_run) {
     context.io.out << "would revoke " << stake << '\n';
     return exit_code::ok;

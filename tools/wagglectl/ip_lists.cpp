@@ -21,7 +21,11 @@ std::string address_list(json_value list) {
 outcome<exit_code> run_ip_lists(command_context& context, const ip_lists_options& options) {
   const auto target = "/hub/tenant/" + encode_segment(options.tenant) + "/ip_lists";
   std::string body;
-  json_writer(body).begin_object().member("allowlist", options.allow).member("blocklist", options.block).end_object();
+  json_writer w(body);
+  w.begin_object();
+  if (options.clear || !options.allow.empty()) w.member("allowlist", options.allow);
+  if (options.clear || !options.block.empty()) w.member("blocklist", options.block);
+  w.end_object();
   if (options.changes() && context.global.dry_run) {
     context.io.out << "would send PUT " << target << ' ' << body << '\n';
     return exit_code::ok;

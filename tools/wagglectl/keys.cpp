@@ -24,6 +24,7 @@ std::string body_of(const key_options& options) {
     w.end_array();
   }
   if (!options.tenant.empty()) w.member("tenant_id", options.tenant);
+  if (options.as_operator) w.member("operator", true);
   if (options.expires_in_seconds > 0) w.member("expires_in", options.expires_in_seconds);
   w.end_object();
   return body;

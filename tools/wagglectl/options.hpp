@@ -64,7 +64,8 @@ struct key_options {
   std::vector<std::string> functions;    ///< empty = no limit
   std::vector<std::string> collections;  ///< empty = no limit
   std::string tenant;                    ///< a UUID; "" = the caller's own
-  std::int64_t expires_in_seconds = 0;   ///< 0 = never
+  std::int64_t expires_in_seconds = 0;   ///< 0 = with the caller's key, if that expires
+  bool as_operator = false;
 };
 
 struct hub_key_options {
@@ -85,12 +86,12 @@ struct ip_lists_options {
 
 struct tenant_quota_options {
   std::string tenant;  ///< a UUID
-  /// By the contract's names; absent = not limited here.
+  /// By the contract's names; absent = unchanged, or removed with `clear`.
   std::map<std::string, std::optional<std::uint64_t>> limits;
-  std::string expires_at;  ///< RFC 3339; "" = never
+  std::string expires_at;  ///< RFC 3339 or "never"; "" = unchanged
   bool clear = false;
   bool changes() const {
-    return clear || std::any_of(limits.begin(), limits.end(), [](const auto& limit) { return limit.second.has_value(); });
+    return clear || !expires_at.empty() || std::any_of(limits.begin(), limits.end(), [](const auto& limit) { return limit.second.has_value(); });
   }
 };
 

@@ -101,9 +101,15 @@ outcome<exit_code> run_tenant_quota(command_context& context, const tenant_quota
   json_writer w(body);
   w.begin_object().key("limits").begin_object();
   for (const auto& [name, limit] : options.limits)
-    if (limit) w.member(name, *limit);
+    if (limit)
+      w.member(name, *limit);
+    else if (options.clear)
+      w.key(name).null();
   w.end_object();
-  if (!options.expires_at.empty()) w.member("expires_at", options.expires_at);
+  if (!options.expires_at.empty() && options.expires_at != "never")
+    w.member("expires_at", options.expires_at);
+  else if (options.clear || !options.expires_at.empty())
+    w.key("expires_at").null();
   w.end_object();
   if (options.changes() && context.global.dry_run) {
     context.io.out << "would send PUT " << route_of(options.tenant, "quota") << ' ' << body << '\n';

@@ -42,6 +42,7 @@ function createKey({ api, who, access, actingFor }, refresh) {
       expires_in: lifetime.value ? Number(lifetime.value) * DAY : undefined,
       scopes: names.length > 0 ? names.map((collection) => ({ collection, permissions })) : undefined,
       tenant_id: actingFor ?? (tenant.value.trim() || undefined),
+      operator: who.hubIssuesKeys || undefined,
     });
     showSecret(created.api_key);
     void refresh();
@@ -53,7 +54,7 @@ function createKey({ api, who, access, actingFor }, refresh) {
     access.has("tenants") && !actingFor && !who.hubIssuesKeys && field("Tenant", tenant, "A new UUID starts a new tenant."),
     who.hubIssuesKeys && warning("This key belongs to no tenant, so it can act for every tenant. HiveHub issues tenants' keys."),
   ];
-  formDialog({ title: "New API key", body, verb: "Create", submit });
+  formDialog({ title: who.hubIssuesKeys ? "New operator key" : "New API key", body, verb: "Create", submit });
 }
 
 /**

@@ -43,9 +43,11 @@ std::string json_list(const std::vector<std::string_view>& list) {
 
 failure forbidden(const rights& who, const needed* what) {
   failure f(ec::forbidden);
-  if (what && what->operator_scope) f.message = "Admin access required";
   auto required = what ? what->any_of.names() : std::vector<std::string_view>{"ADMIN"};
   f.extra_members = "\"required\":" + json_list(required) + ",\"granted\":" + json_list(who.permissions.names());
+  if (!what || !what->operator_scope) return f;
+  f.message = who.operator_scope ? "Admin access required" : "Admin access required: only an operator may do this, and this credential belongs to a tenant";
+  if (!who.operator_scope) f.extra_members += ",\"operator_required\":true";
   return f;
 }
 }  // namespace

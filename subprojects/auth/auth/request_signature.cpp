@@ -85,6 +85,8 @@ result<void> may_be_signed(const signing_policy& policy, const signed_request& r
   // The timestamp is no less than 0, so nothing overflows.
   if (*at < std::max(policy.not_before, unix_seconds - policy.max_skew_seconds) || *at > unix_seconds + policy.max_skew_seconds)
     return refused("Request timestamp expired or too far in future");
+  if (request.version.value_or("1") == "1" && !policy.accept_v1)
+    return refused("Version 1 signatures are not accepted; sign with version 2, or set hub.signing.accept_v1");
   if (!read_version(policy, request) || !is_nonce(*request.nonce)) return invalid();
   return {};
 }

@@ -122,13 +122,13 @@ TEST_CASE("permissions: a refusal says what was needed and what there is") {
   CHECK(extra(with({}), 'W') == R"({"required":["READ_WRITE"],"granted":[]})");
   CHECK(extra(with({permission::mcp, permission::read_only}), 'W') ==
         R"({"required":["READ_WRITE"],"granted":["READ_ONLY","MCP"]})");
-  CHECK(extra(tenant_admin, 'O') == R"({"required":["ADMIN"],"granted":["ADMIN"]})");
+  CHECK(extra(tenant_admin, 'O') == R"({"required":["ADMIN"],"granted":["ADMIN"],"operator_required":true})");
   CHECK(extra(operator_admin, '?') == R"({"required":["ADMIN"],"granted":["ADMIN"]})");
 }
 
 TEST_CASE("permissions: the operator's functions say so") {
-  CHECK(check_rights(tenant_admin, 'O', "f", true).error().message == "Admin access required");
-  CHECK(check_rights(read_only, 'O', "f", true).error().message == "Admin access required");
+  CHECK(check_rights(tenant_admin, 'O', "f", true).error().message.find("only an operator") != std::string::npos);
+  CHECK(check_rights(read_only, 'O', "f", true).error().message.starts_with("Admin access required"));
   CHECK(check_rights(read_only, 'W', "f", true).error().message != "Admin access required");
 }
 

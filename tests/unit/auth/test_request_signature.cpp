@@ -118,7 +118,7 @@ TEST_CASE("signature: whatever is signed can't be changed") {
   CHECK(judge(policy_of(), r) == "ok");
   auto strict = policy_of();
   strict.accept_v1 = false;
-  CHECK(judge(strict, r) == "Invalid request signature");
+  CHECK(judge(strict, r).starts_with("Version 1 signatures are not accepted"));
   CHECK(judge(strict, vector_2()) == "ok");
 }
 

@@ -36,7 +36,7 @@ result<ops::search_request> read_search_arguments(json_members arguments, std::s
 // Parts of bodies. Faults go to `fields`.
 
 inline constexpr double default_alpha = 0.7;
-/// Limit (clamped), offset, threshold, filter, params and include_*.
+/// Limit, offset, threshold, filter, params and include_*.
 void read_search_options(decoder& fields, std::size_t limit_max, ops::search_request& request);
 /// The refusal of a limit that a search or a listing would not meet. `paging` says how to get more.
 failure limit_out_of_range(std::string_view field, std::size_t most, std::string_view paging);

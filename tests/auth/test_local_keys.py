@@ -323,6 +323,7 @@ def test_usage(world):
     view = shown["key"]
     assert view["usage_count"] == view["usage_24h"] == 7 and abs(view["last_used"] - time.time()) < 60
     assert root.get(f"/auth/keys/{key['id']}/usage?window=0").code == "VALIDATION_ERROR"
+    assert root.get(f"/auth/keys/{key['id']}/usage?window=91").code == "VALIDATION_ERROR"
 
 
 def test_rate_limits_of_a_key(make_world):

@@ -175,15 +175,17 @@ def test_write_concern(make_cluster):
 def test_a_collection_may_ask_for_more_copies(make_cluster):
     cluster = make_cluster()
     client = cluster.leader().client()
-    for name, factor in (("plain", 1), ("careful", 3), ("more-than-there-are", 9)):
+    refused = client.post("/collections", {"name": "more-than-there-are", "dimension": 2, "write_consistency_factor": 4})
+    assert refused.json()["details"]["field"] == "write_consistency_factor"
+    for name, factor in (("plain", 1), ("careful", 3)):
         client.ok("POST", "/collections", {"name": name, "dimension": 2, "write_consistency_factor": factor})
         client.ok("POST", f"/collections/{name}/points", {"points": [{"id": 1, "vector": [1, 1]}]})
     other = next(n for n in cluster.nodes if n is not cluster.leader())
     other.freeze()
     try:
         answers = {name: client.post(f"/collections/{name}/points", {"points": [{"id": 2, "vector": [1, 1]}]},
-                                     headers={"X-Request-Timeout-Ms": "1500"}).status for name in ("plain", "careful", "more-than-there-are")}
-        assert answers == {"plain": 200, "careful": 503, "more-than-there-are": 503}
+                                     headers={"X-Request-Timeout-Ms": "1500"}).status for name in ("plain", "careful")}
+        assert answers == {"plain": 200, "careful": 503}
     finally:
         other.thaw()
 

@@ -32,7 +32,7 @@ def test_a_retry_after_a_failover_writes_once(make_cluster):
             pool.submit(write, leader.client(), mark)
             time.sleep(seconds * (0.2 + 0.3 * mark))
             leader.kill9()
-        page = cluster.leader().client().ok("GET", "/collections/docs/vectors?limit=4000")["vectors"]
+        page = cluster.leader().client().ok("GET", "/collections/docs/vectors?limit=1000")["vectors"]
         assert len({point["payload"]["mark"] for point in page}) == 1
         cluster.wait_until(lambda mark=mark: write(cluster.any(), mark))
         leader.start()

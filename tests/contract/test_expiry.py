@@ -117,7 +117,7 @@ def test_what_has_ended_is_not_there_for_writers(node):
     client = node.client()
     fill(client, 6, False, shards=1)
     for i in client.wanted:
-        end(client, i, 1)
+        end(client, i, now_ms() - 1000)
     assert client.get("/collections/docs/vectors/p0").code == "VECTOR_NOT_FOUND"
     assert client.request("PATCH", "/collections/docs/vectors/p0/expiry", {"expires_at": None}).code == "VECTOR_NOT_FOUND"
     assert client.put("/collections/docs/vectors/p1", {"payload": {"n": 1}}).code == "VECTOR_NOT_FOUND"
@@ -186,5 +186,5 @@ def test_bad_ends(node, value):
     for method, path, member in (("POST", "/collections/docs/ttl", "ttl_secs"), ("PATCH", "/collections/docs/vectors/p0/expiry", "expires_at")):
         told = client.request(method, path, {} if value == "<absent>" else {member: value})
         assert (told.status, told.code) == (400, "VALIDATION_ERROR") and told.json()["details"]["field"] == member
-        assert client.request(method, path.replace("docs", "none"), {member: 5}).code == "COLLECTION_NOT_FOUND"
-    assert client.request("PATCH", "/collections/docs/vectors/none/expiry", {"expires_at": 5}).code == "VECTOR_NOT_FOUND"
+        assert client.request(method, path.replace("docs", "none"), {member: 5 if member == "ttl_secs" else now_ms()}).code == "COLLECTION_NOT_FOUND"
+    assert client.request("PATCH", "/collections/docs/vectors/none/expiry", {"expires_at": now_ms()}).code == "VECTOR_NOT_FOUND"

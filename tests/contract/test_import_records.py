@@ -136,9 +136,36 @@ def test_the_id_of_a_text_can_have_an_anchor(importer):
     assert importer.payloads() == {"faq.md%23stings": {"content": "x", "source_id": "faq.md#stings"}}
 
 
-def test_a_repeated_id_is_reported(importer):
-    said = importer.load("r.jsonl", jsonl(*({"id": id_, "vector": [1]} for id_ in "abab")))
-    assert "line 3 and 1 more: an earlier record has the same id" in said
+def test_a_repeated_id_is_rejected(importer):
+    importer.write("r.jsonl", jsonl(*({"id": id_, "vector": [1, n]} for n, id_ in enumerate("abab"))))
+    for words in (["--dry-run"], []):
+        said = importer.run("r.jsonl", *words, code=1)
+        assert "2 rejected" in said and "rejected 3: an earlier record has its id 'a'" in said
+    assert importer.vectors() == {"a": [1, 0], "b": [1, 1]}
+    assert "line 3 and 1 more: an earlier record has the same id" in importer.run("r.jsonl", "--overwrite")
+
+
+def test_a_repeated_id_is_found_however_far_apart(importer):
+    records = jsonl(*({"id": n, "vector": [1]} for n in [*range(100_010), 100_005]))
+    assert "rejected 100011: an earlier record" in importer.load("r.jsonl", records, "--dry-run", code=1)
+
+
+def test_a_batch_that_the_node_rejects_whole_stops_nothing(importer):
+    said = importer.load("r.jsonl", jsonl({"vector": [0, 0]}, {"vector": [1, 0]}), "--batch", "1", code=1)
+    assert "rejected 1: the node rejected it" in said
+    assert importer.vectors() == {"2": [1, 0]}
+
+
+@pytest.mark.parametrize("source", ["notes", "notes/*.md", "notes/**/*.md"])
+def test_a_link_out_of_a_folder_is_not_followed(importer, source):
+    importer.write("secret.md", "the combination")
+    importer.write("notes/own.md", "honey")
+    (importer.folder / "notes/out.md").symlink_to("../secret.md")
+    (importer.folder / "notes/within.md").symlink_to("own.md")
+    assert "links out of the folder ('notes/out.md')" in importer.run(source)
+    assert {payload["content"] for payload in importer.payloads().values()} == {"honey"}
+    importer.run(source, "--follow-links")
+    assert {payload["content"] for payload in importer.payloads().values()} == {"honey", "the combination"}
 
 
 def test_an_array_is_resumed(importer):
@@ -164,7 +191,8 @@ def test_a_second_file_without_ids_overwrites_nothing(importer, kind):
     assert (importer.payloads(), importer.vectors()) == before
     importer.run("second.jsonl", "--id-prefix", "b")
     assert sorted(importer.points()) == ["1", "2", "b1"]
-    assert "records replace points" in importer.run("second.jsonl", "--start-id", "2")
+    assert "--overwrite" in importer.run("second.jsonl", "--start-id", "2", code=6)
+    importer.run("second.jsonl", "--start-id", "2", "--overwrite")
     importer.run("second.jsonl", "--overwrite")
     assert importer.vectors()["1"] == importer.vectors()["2"] == importer.vectors()["b1"]
 
@@ -178,10 +206,12 @@ def test_a_resumed_import_without_ids_overwrites_nothing(importer):
     assert importer.vectors()["2"] == [0, 1]
 
 
-def test_another_metric_is_reported(importer):
+def test_another_metric_is_refused(importer):
     assert "warning" not in importer.load("r.jsonl", jsonl(*insects()), "--metric", "dot")
     assert "warning" not in importer.run("r.jsonl") + importer.run("r.jsonl", "--metric", "dot")
-    assert "keeps its metric dot, although --metric says euclidean" in importer.run("r.jsonl", "--metric", "euclidean")
+    said = importer.load("s.jsonl", jsonl({"id": "c", "vector": [1, 2, 3]}), "--metric", "euclidean", code=1)
+    assert "has the metric dot, but --metric says euclidean" in said
+    importer.holds_the_insects()
 
 
 @pytest.mark.parametrize("kind", [lambda n: {"text": f"part {n} " * 400}, lambda n: {"vector": [1, n]}])
@@ -196,12 +226,17 @@ def test_generated_ids_far_into_a_file_overwrite_nothing(importer, kind):
     assert "warning" not in importer.run("second.jsonl")
 
 
-def test_an_edited_file_without_ids_says_what_it_replaces(importer):
+def test_an_edited_file_without_ids_replaces_no_other_text(importer):
     records = [{"text": f"part {n}", "price": n} for n in range(30)]
     importer.load("r.jsonl", jsonl(*records))
     records[25:27] = [{"text": "new"}, {"text": "part 26"}]
-    said = importer.load("r.jsonl", jsonl(*records))
-    assert "another text or vector: 1, such as '26'" in said and "fields that the records lack: 1" in said
+    importer.write("r.jsonl", jsonl(*records, {"text": "added"}))
+    assert "30 records could be imported, 1 rejected" in importer.run("r.jsonl", "--dry-run", code=1)
+    said = importer.run("r.jsonl", code=1)
+    assert "rejected 26: its generated id '26' belongs to" in said and "fields that the records lack: 1" in said
+    assert [importer.point(id_)["payload"]["content"] for id_ in ("26", "31")] == ["part 25", "added"]
+    importer.run("r.jsonl", "--overwrite")
+    assert importer.point("26")["payload"]["content"] == "new"
 
 
 @pytest.mark.parametrize(

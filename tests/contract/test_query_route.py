@@ -277,7 +277,7 @@ def test_booleans_and_floats_form_groups(client, values):
 
 
 @pytest.mark.parametrize("alpha", [None, 0.5])
-def test_a_hybrid_threshold_bounds_the_vector_side(client, alpha):
+def test_a_hybrid_threshold_holds_for_every_result(client, alpha):
     word = "y" * 30
     near = {key for key, point in POINTS.items() if point["vector"][0] >= 0.85}
     matching = {key for key, point in POINTS.items() if word in point["payload"]["content"].split()}
@@ -285,7 +285,7 @@ def test_a_hybrid_threshold_bounds_the_vector_side(client, alpha):
     assert near - matching and matching - near
     for limit in (10, 100):
         pages = (query(client, **body, limit=limit, offset=offset) for offset in range(0, 100, limit))
-        assert sorted(ids(flat(pages))) == sorted(near | matching)
+        assert sorted(ids(flat(pages))) == sorted(near)
 
 
 def test_other_routes_point_to_the_right_one(client):

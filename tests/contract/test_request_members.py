@@ -168,8 +168,12 @@ def test_camel_case_is_read_below_vectorizer_and_leaves_payloads_as_they_are(sin
     assert ids(single.client.ok("POST", "/vectorizer/contextual_search", search)) == ["ann"]
 
 
-def test_context_filters_rank_and_filter_excludes(single, name):
+def test_context_filters_exclude_and_context_boost_ranks(single, name):
     query = {"collection": name, "query": "honey", "context_filters": {"owner": "bob"}}
+    assert ids(single.client.ok("POST", "/contextual_search", query)) == ["bob"]
+    assert ids(Mcp(single.client).use("contextual_search", **query)) == ["bob"]
+    assert ids(single.client.ok("POST", "/contextual_search", {**query, "filter": OF_ANN})) == []
+    query = {"collection": name, "query": "honey", "context_boost": {"owner": "bob"}}
     assert ids(single.client.ok("POST", "/contextual_search", query)) == ["bob", "ann"]
     assert ids(Mcp(single.client).use("contextual_search", **query)) == ["bob", "ann"]
     assert ids(single.client.ok("POST", "/contextual_search", {**query, "filter": OF_ANN})) == ["ann"]

@@ -96,6 +96,14 @@ def test_csv(graph):
     assert "cypher" in graph.run("status", "--output", "csv", code=2).stderr
 
 
+def test_csv_holds_no_formulas(graph):
+    formulas, others = ['=HYPERLINK("x")', "+1+1", "-1+1", "@SUM(1)", " =1", "\t=1"], ["-1", "a=1", -1]
+    words = ("cypher", "UNWIND $t AS t RETURN t", "--params", json.dumps({"t": formulas + others}), "--output", "csv")
+    for more, mark in (((), "'"), (("--raw-csv",), "")):
+        written = [row[0] for row in csv.reader(io.StringIO(graph.run(*words, *more).stdout, newline=""))]
+        assert written == ["t", *(mark + text for text in formulas), *map(str, others)]
+
+
 def test_parameters(graph):
     given = ["a=007", "b=7", 'c="7"', "d=x=y, z", "e=", 'f={"k": [true]}', "g=' OR 1=1"]
     words = [word for one in given for word in ("--param", one)]

@@ -182,7 +182,9 @@ def test_without_the_extractor_the_message_names_its_installation(files, tmp_pat
     files.write("notes/a.pdf", "%PDF-1.7")
     assert "waggle-extract --install" in files.run("notes", code=2)
     files.fill("notes", 1)
-    assert "waggle-extract --install" in files.run("notes")
+    said = files.run("notes", code=1)
+    assert "waggle-extract --install" in said and "rejected notes/a.pdf:1: it needs the extractor" in said
+    files.run("notes", "--allow-rejects")
     assert list(files.docs.texts()) == ["notes/0.md"]
 
 

@@ -21,7 +21,7 @@ def points(mark, count=COUNT, first=0):
 
 def marks(client):
     """Of one page, which is one moment's."""
-    return [point["payload"].get("mark") for point in client.ok("GET", f"{DOCS}/vectors?limit=10000")["vectors"]]
+    return [point["payload"].get("mark") for point in client.ok("GET", f"{DOCS}/vectors?limit=1000")["vectors"]]
 
 
 def counted(client, mark):

@@ -70,7 +70,6 @@ TEST_CASE("filter refuses: wrong JSON types and missing parts") {
         R"({"must":{"key":"a","match":{}}})",
         R"({"must":{"key":"a","match":{"value":null}}})",
         R"({"must":{"key":"a","match":{"value":1.5}}})",
-        R"({"must":{"key":"a","match":{"value":1.0}}})",
         R"({"must":{"key":"a","match":{"value":[1]}}})",
         R"({"must":{"key":"a","match":{"value":{}}}})",
         R"({"must":{"key":"a","match":{"any":"x"}}})",

@@ -55,6 +55,8 @@ std::vector<const node*> values_at(std::string_view key, const node& payload) {
 // ------------------------------------------------------------------------------------------------------------
 
 bool same(const node& a, const node& b) {
+  if (a.is == kind::fraction && b.is == kind::integer)
+    return a.real >= -0x1p63 && a.real < 0x1p63 && std::floor(a.real) == a.real && static_cast<__int128>(a.real) == b.whole;
   if (a.is != b.is) return false;
   if (a.is == kind::text) return a.text == b.text;
   if (a.is == kind::integer) return a.whole == b.whole;

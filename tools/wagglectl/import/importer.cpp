@@ -284,8 +284,9 @@ outcome<importer::record_places> importer::reject_collisions(import_ledger& ledg
 }
 
 void importer::reject_documents(import_ledger& ledger) const {
+  const auto reason = std::string("it cannot be read as records; ").append(documents_remedy);
   for (std::size_t i = 0; i < sources_.extracted.size(); ++i)
-    ledger.reject({1, std::string("it cannot be read as records; ") + documents_remedy, static_cast<std::uint32_t>(sources_.files.size() + i)});
+    ledger.reject({1, reason, static_cast<std::uint32_t>(sources_.files.size() + i)});
 }
 
 /// The reader's side. Batches close when full, when the kind of record changes, and at the end.

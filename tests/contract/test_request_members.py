@@ -91,7 +91,7 @@ def test_a_filter_under_another_name_is_refused(single, name, member):
     ("namespace", "POST @/search", {"vector": [1, 0], "namespace": "ann"}),
     ("filter", "POST /batch_search", {"queries": [{"vector": [1, 0]}], "filter": OF_ANN}),
     ("collection", "POST /intelligent_search", {"query": "honey"}),
-    ("offset", "POST /intelligent_search", {"query": "honey", "collections": [], "offset": 1}),
+    ("offset", "POST /intelligent_search", {"offset": 1, "query": "honey", "collections": []}),
     ("cross_encoder_reranking", "POST /semantic_search", {"query": "honey", "cross_encoder_reranking": True}),
     ("k", "POST @/search", {"vector": [1, 0], "limit": 1, "k": 2}),
     ("limit", "GET @/vectors?limit=1&limit=2", None),
@@ -122,7 +122,7 @@ def test_what_would_be_ignored_is_refused(single, name, field, request_line, bod
     before = single.points(name)
     method, path = request_line.replace("@", f"/collections/{name}").split()
     if body and "@" not in request_line and path not in ("/collections", "/embed"):
-        body = {"collection": name, **body}
+        body = {**body, "collection": name}
     assert refused_field(single.client.request(method, path, body)) == field
     assert single.points(name) == before
 

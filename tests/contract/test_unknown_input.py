@@ -87,7 +87,7 @@ def test_every_route_refuses_unknown_and_ill_typed_input(make_node, realm):
             for name, spoiled in spoiled_requests(document, example):
                 target, answer = spoiled.ask(client, real, headers)
                 checked += 1
-                if answer.status != 400 or answer.json().get("details", {}).get("field") != name:
+                if answer.status != 400 or f'"field":"{name}"' not in answer.text:
                     faults.append(f"{example.method} {target} {spoiled.body} should refuse {name}: {answer!r}")
     assert checked and not faults, "\n".join(faults)
 

@@ -21,7 +21,7 @@ NEED_NO_SWITCH = re.compile(
         |usage_report_interval|usage\.\w+|tenant_isolation|allow_\w+|cache\.\w+|connection_pool\.\w+|circuit_breaker\.\w+
         |sign_outbound|use_check_quota|key_patterns)
     |cluster\.(trust|protect_health|node_id|zone|listen|advertise|peers|join_\w+|replication_factor|groups|\w+_(seconds?|ms))
-    |\w+\.s3\.\w+|qdrant\.api_key|metrics\.scrape_token""",
+    |\w+\.s3\.\w+|audit\.dir|qdrant\.api_key|metrics\.scrape_token""",
     re.VERBOSE,
 )
 

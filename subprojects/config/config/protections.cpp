@@ -49,7 +49,8 @@ bool asks_for_something(const key_spec& key, const config_value& value) {
   if (!value.set || value == default_value(key)) return false;
   switch (key.kind) {
     case value_kind::boolean: return value.boolean || key.fallback == "true";
-    case value_kind::text: return !value.text.empty();
+    // A directory promises nothing, and `--check-config` prints its default expanded.
+    case value_kind::text: return !value.text.empty() && !key.fallback.starts_with("{data_dir}");
     case value_kind::text_list:
     case value_kind::secret_list: return !value.list.empty();
     default: return true;

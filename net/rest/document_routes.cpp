@@ -94,7 +94,7 @@ answer put_all(document_context& c, const std::string* path_id) {
     w.end_object();
   }
   w.end_array().end_object();
-  co_return item_report(c.scope, std::move(out));
+  co_return item_report(c, std::move(out));
 }
 
 answer put_documents(document_context& c) { return put_all(c, nullptr); }

@@ -101,8 +101,8 @@ answer write_route(handler_context& c, write_form form, const std::string* colle
   if (form == write_form::update)
     co_return co_await show_updated(c, finished->collection, finished->done.items.front().id);
   auto text = write_finished(c.scope, form, *finished, watch);
-  if (form == write_form::deletions) co_return deletion_item_report(c.scope, finished->done, std::move(text));
-  co_return item_report(c.scope, std::move(text));
+  if (form == write_form::deletions) co_return deletion_item_report(c, finished->done, std::move(text));
+  co_return item_report(c, std::move(text));
 }
 
 answer write_by_filter(handler_context& c, bool patches) {

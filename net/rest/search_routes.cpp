@@ -95,7 +95,7 @@ answer batch_search(handler_context& c) {
   batch_response response(c.scope, *name, *batch);
   const ops::batch_sink sink = std::bind_front(&batch_response::add, &response);
   if (const auto searched = co_await ops::search_each(c, *name, *batch, sink); !searched) co_return searched.error();
-  co_return item_report(c.scope, response.finish(watch.us()));
+  co_return item_report(c, response.finish(watch.us()));
 }
 
 answer multi_collection_search(handler_context& c) {

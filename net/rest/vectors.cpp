@@ -48,7 +48,7 @@ answer transfer(handler_context& c, bool remove) {
   json_writer(out).begin_object().member("src", c.scope.path_value(0)).member("dst", destination).member("requested", ids->size())
       .member(remove ? "moved" : "copied", moved).member("failed", ids->size() - moved).member_raw("results", rows)
       .end_object();
-  co_return item_report(c.scope, std::move(out));
+  co_return item_report(c, std::move(out));
 }
 
 constexpr std::uint64_t ttl_seconds_max = 100ull * 366 * 86400;

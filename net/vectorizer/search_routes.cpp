@@ -164,7 +164,7 @@ answer batch_search(handler_context& c) {
   out.member("collection", *name).key("results").begin_array();
   if (const auto searched = co_await ops::search_each(c, *name, *batch, write); !searched) co_return searched.error();
   out.end_array().member("count", batch->size()).member("succeeded", batch->size() - failed).member("failed", failed);
-  co_return rest::item_report(c.scope, response.finish());
+  co_return rest::item_report(c, response.finish());
 }
 
 answer multi_collection_search(handler_context& c) {

@@ -55,8 +55,8 @@ answer run_batch(handler_context& c, write_form form, std::string_view verb) {
   const auto batch = co_await rest::write_body(c, form);
   if (!batch) co_return batch.error();
   auto text = sdk_batch(c.scope, *batch, form, verb);
-  if (form == write_form::deletions) co_return rest::deletion_item_report(c.scope, batch->done, std::move(text));
-  co_return rest::item_report(c.scope, std::move(text));
+  if (form == write_form::deletions) co_return rest::deletion_item_report(c, batch->done, std::move(text));
+  co_return rest::item_report(c, std::move(text));
 }
 
 }  // namespace

@@ -161,7 +161,8 @@ def test_a_batch_without_a_successful_item_is_refused_with_its_report(single, pr
         assert [item["status"] for item in part["results"]] == ["ok", "error"]
         nothing = single.client.post(prefix + route, {"collection": name, member: [fails]})
         assert nothing.status == 422, route
-        assert nothing.json().keys() == part.keys()
+        assert nothing.json().keys() > part.keys()
+        assert nothing.json()["message"].endswith(part["results"][1]["error"])
         assert nothing.json()["results"][0]["error"] == part["results"][1]["error"]
     assert single.client.ok("POST", prefix + "/batch_delete", {"collection": name, "ids": ["absent"]})["deleted"] == 0
 

@@ -2,6 +2,7 @@
 
 import contextlib
 import copy
+import re
 
 import pytest
 
@@ -57,8 +58,10 @@ def test_no_search_clamps_its_limit(make_node, realm):
     # The rows of a traversal have no maximum.
     bounded = [one for one in answers if (one[0].path, one[1]) != ("/knn_traverse", "limit")]
     assert len(bounded) > (20 if realm is Alone else 0)
-    clamped = [(route, name, got) for route, name, got in bounded if got.status < 400 or "1 and 1000" not in got.text]
-    assert [one for one in clamped if "0 and 1000" not in one[2].text] == []
+    refusal = re.compile("between [01] and 1000|belongs in each query")
+    assert [
+        (route, name, got) for route, name, got in bounded if got.status < 400 or not refusal.search(got.text)
+    ] == []
 
 
 @pytest.fixture(scope="module")
@@ -171,7 +174,7 @@ def test_copies_and_documents_without_a_successful_item_are_refused(single):
     name, other = single.create(), single.create()
     copied = single.client.post(f"/collections/{name}/vectors/copy", {"destination": other, "ids": ["absent"]})
     assert (copied.status, copied.json()["failed"]) == (422, 1)
-    put = single.client.post("/collections/manuals/documents", {"documents": [{"id": "a", "text": ""}]})
+    put = single.client.post(f"/collections/{name}/documents", {"documents": [{"id": "a", "text": ""}]})
     assert (put.status, put.json()["documents"][0]["status"]) == (422, "rejected")
 
 

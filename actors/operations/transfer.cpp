@@ -4,6 +4,7 @@
 #include <set>
 
 #include "actors/operations/chunked_texts.hpp"
+#include "actors/operations/collections.hpp"
 #include "actors/operations/document_rewrites.hpp"
 #include "actors/operations/transfer.hpp"
 #include "actors/operations/vector_source.hpp"
@@ -219,6 +220,24 @@ result<std::vector<transfer_item>> plan_transfer(const std::vector<std::string>&
   return items;
 }
 
+/// A destination without a model takes a text that has no vector, as it would from a write.
+reply<void> admit_bare_texts(context& c, const transfer_wish& wish, const collection_record& to) {
+  const auto& from = wish.from->record().config;
+  if (!embeds_nothing(to) || to.config.may_lack_default_vector() || !from.may_lack_default_vector()) co_return result<void>();
+  bool has_bare = false;
+  const auto note = [&has_bare](const std::string&, std::optional<point_record>& found) {
+    has_bare = has_bare || (found && found->data.vector.empty() && found->data.named.empty());
+    return !has_bare;
+  };
+  auto reading = c.db.read_disk(c.scope, [&] { return wish.from->get_each(wish.ids, note); });
+  if (const auto read = co_await std::move(reading); !read) co_return read.error();
+  if (!has_bare) co_return result<void>();
+  operation change = change_vectors_op{.default_optional = true};
+  const auto done = co_await alter_collection(c, wish.destination, std::move(change), "optional");
+  if (!done) co_return done.error();
+  co_return result<void>();
+}
+
 codes codes_of_items(const std::vector<transfer_item>& items, const codes& by_point) {
   codes by_item;
   for (const auto& item : items) {
@@ -247,6 +266,7 @@ reply<codes> transfer(context& c, const std::string& source, const std::string& 
   auto items = co_await std::move(planning);
   if (!items) co_return items.error();
   wish.items = std::move(*items);
+  if (const auto admitted = co_await admit_bare_texts(c, wish, (*to)->record()); !admitted) co_return admitted.error();
   const bool replaces = std::ranges::any_of(wish.items, [](const transfer_item& item) { return !item.replaced.ids.empty(); });
   // Apply cannot refuse a point that it would round: a replica that has lost the vector must reach the same outcome.
   const bool checks_here = remove && may_round((*from)->record().config.vectors, (*to)->record().config.vectors);

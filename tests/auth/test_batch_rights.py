@@ -108,8 +108,9 @@ def test_a_batch_whose_items_all_fail_is_audited_as_failed(tenants, owner):
         ("/vectorizer/batch_delete", {"collection": "docs", "ids": ["absent"]}, missing),
         ("/collections/docs/vectors/move", {"destination": "other", "ids": ["absent"]}, missing),
     ]
-    for number, (path, body, _) in enumerate(cases):
-        assert owner.post(path, body, headers={"X-Correlation-ID": f"case-{number}"}).status == 200, path
+    for number, (path, body, record) in enumerate(cases):
+        status = 200 if record[0] == 200 or path.endswith("/batch_delete") else 422
+        assert owner.post(path, body, headers={"X-Correlation-ID": f"case-{number}"}).status == status, path
     call = {"name": "delete_vector", "arguments": {"collection": "docs", "vector_ids": ["absent"]}}
     assert Mcp(owner).send("tools/call", call, **{"X-Correlation-ID": "tool"}).json()["result"]["isError"]
     for number, (path, _, record) in enumerate(cases):

@@ -7,7 +7,7 @@ import pytest
 
 from restore_points import write_large
 from spread_collections import groups_of, make_spread, points_of
-from test_resharding import SMALL_SHARDS
+from test_resharding import EARLY_SPLITS
 
 DOCS = "/collections/docs"
 
@@ -47,7 +47,7 @@ def test_a_restore_reaches_all_shards_or_none_beside(make_cluster, other):
 
 @pytest.mark.full
 def test_snapshots_beside_writes_and_splits_have_what_was_acknowledged(make_cluster):
-    cluster = make_cluster(**SMALL_SHARDS)
+    cluster = make_cluster(**EARLY_SPLITS)
     client, written, saved = cluster.any(), [], {}
     client.ok("POST", "/collections", {"name": "docs", "dimension": 2})
 

@@ -15,7 +15,7 @@ from restore_points import RECOVERY, await_window, moment, restored, window, wri
 from spread_collections import groups_of, make_spread, points_of
 from test_encryption_on_nodes import encrypted
 from test_erasure import erase, traces
-from test_resharding import SMALL_SHARDS
+from test_resharding import EARLY_SPLITS, SMALL_SHARDS
 from test_spread import COMPARED, annexes, some
 from test_tenant_moves import assert_alike
 
@@ -49,7 +49,7 @@ def live_through_splits(client):
 
 
 def test_it_is_restored_across_splits_a_deletion_and_a_failover(make_cluster):
-    cluster = make_cluster(**RECOVERY, **SMALL_SHARDS)
+    cluster = make_cluster(**RECOVERY, **EARLY_SPLITS)
     moments = live_through_splits(cluster.any())
     cluster.any().ok("DELETE", DOCS)
     cluster.leader().kill9()
@@ -128,7 +128,7 @@ def test_encrypted_history_outlives_the_cleanup_of_old_shards_and_an_overwrite(c
 
 @pytest.mark.full
 def test_a_restore_point_has_each_clients_writes_without_a_gap(make_cluster):
-    cluster, done, acknowledged = make_cluster(**RECOVERY, **SMALL_SHARDS), threading.Event(), [0, 0, 0]
+    cluster, done, acknowledged = make_cluster(**RECOVERY, **EARLY_SPLITS), threading.Event(), [0, 0, 0]
     client, seen = cluster.any(), []
     make_spread(cluster, client, shards=2)
     await_window(client)

@@ -11,7 +11,8 @@ from test_spread import COMPARED, ROOMY, some, told
 from test_tenant_moves import assert_alike
 from test_tenants_together import FAST, insist
 
-SMALL_SHARDS = {**FAST, **ROOMY, "cluster.groups": 3, "limits.shard_split_mb": 1}
+EARLY_SPLITS = {"cluster.groups": 3, "limits.shard_split_mb": 1}
+SMALL_SHARDS = {**FAST, **ROOMY, **EARLY_SPLITS}
 # Too much for two such shards.
 LARGE = [{"id": f"large{n}", "vector": [-n, 5], "payload": {"fill": "x" * 50_000}} for n in range(50)]
 

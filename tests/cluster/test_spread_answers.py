@@ -225,7 +225,7 @@ def test_a_write_that_no_log_would_take_is_refused(company):
     """All chunks of a text go to one shard: 300 MB."""
     world = on_two_of_three(company, **FAST)
     client = world.client("acme")
-    make_spread(world.cluster, client, "far_off", 5, dimension=65_536)
+    make_spread(world.cluster, client, "far_off", 5, dimension=65_536, embedding_provider="bm25")
     text = {"collection": "far_off", "id": "t", "text": "bee " * 6400, "chunk_size": 64, "chunk_overlap": 0, "metadata": {"m": "a" * 500_000}}
     assert client.post("/insert", text).code == "PAYLOAD_TOO_LARGE"
     client.ok("POST", "/insert", {**text, "text": "bee"})

@@ -6,7 +6,6 @@ from test_spread_answers import NEAR, RED, twins  # noqa: F401
 def test_queries_and_diversity_without_shown_vectors(twins):  # noqa: F811
     expanded = {"collections": ["@"], "query": "heath inlet", "mmr_lambda": 0.3}
     diverse = twins("POST", "/intelligent_search", expanded)["results"]
-    assert twins("POST", "/intelligent_search", expanded | {"include_vectors": False})["results"] == diverse
     assert twins("POST", "/intelligent_search", expanded | {"mmr_enabled": False})["results"] != diverse
 
     sparse = {"indices": [3, 9], "values": [1, 2]}

@@ -63,7 +63,10 @@ def test_the_connection_that_is_idle_longest_is_closed(make_node):
     with contextlib.ExitStack() as pool:
         busy, older, oldest, newer = (pool.enter_context(served_connection(node)) for _ in range(4))
         busy.sendall(REQUEST[:-2])
-        assert all(map(is_served, (oldest, older, newer)))
+        # A worker notes the time after it has answered, and a connection must be idle for a second.
+        for connection, pause in ((oldest, 1), (older, 0), (newer, 1.2)):
+            assert is_served(connection)
+            time.sleep(pause)
         pool.enter_context(served_connection(node))
         assert [is_served(one) for one in (oldest, older, newer)] == [False, True, True]
         busy.sendall(REQUEST[-2:])

@@ -88,7 +88,9 @@ def words(count: int, first: int = 0) -> str:
 
 
 def creation(name: str) -> Request:
-    return Request("POST", "/collections", json.dumps({"name": name, "dimension": DIMENSION}))
+    return Request(
+        "POST", "/collections", json.dumps({"name": name, "dimension": DIMENSION, "embedding_provider": "bm25"})
+    )
 
 
 @cache
@@ -172,6 +174,8 @@ def tool_request(tool: Any, size: int) -> Request:
             arguments[name] = enlarge(SAMPLES.get(name, BY_TYPE.get(str(member["type"]), "a")), size, name)
         elif member["type"] == "integer" and "maximum" in member:
             arguments[name] = min(size, member["maximum"])
+        elif name == "model":
+            arguments[name] = "bm25"
         elif name == "include_vectors":
             arguments[name] = True
     return rpc("tools/call", {"name": tool["name"], "arguments": arguments})

@@ -115,6 +115,16 @@ void rejoin_content(const write_run& run, point_update& update, const std::strin
   if (*text != before) update.text = std::move(text);
 }
 
+/// A null removes the text, and is not stored in its place.
+void drop_null_content(point_update& update) {
+  if (update.keep_content || !update.payload) return;
+  json_parser parser;
+  const auto given = parser.parse(*update.payload);
+  if (!given || !(*given)["content"].missing()) return;
+  const auto removal = parser.parse(R"({"content":null})");
+  if (auto payload = removal ? merge_set(*update.payload, *removal) : removal.error()) update.payload = *payload;
+}
+
 /// Reads the points that get a new payload in one pass, so that those without a text need no read of their own.
 result<void> look_at_contents(const write_run& run, std::vector<point_update>& updates) {
   std::vector<std::string> ids;
@@ -127,10 +137,12 @@ result<void> look_at_contents(const write_run& run, std::vector<point_update>& u
   std::size_t next = 0;
   const auto look = [&](const std::string& /*id*/, std::optional<point_record>& stored) {
     auto& update = *looking[next++];
-    if (stored && stored->data.payload.find("\"content\"") != std::string::npos)
+    if (stored && stored->data.payload.find("\"content\"") != std::string::npos) {
       rejoin_content(run, update, stored->data.payload);
-    else
+      drop_null_content(update);
+    } else {
       update.keep_content = false;
+    }
     return true;
   };
   return run.reader->get_each(ids, look, false);

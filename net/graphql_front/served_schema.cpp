@@ -144,7 +144,7 @@ type Mutation {
   "Adds a point, or replaces the one with its id" upsertVector(collection: String!, input: VectorInput!): GqlVector!
   "Upserts all points or none" upsertVectors(input: UpsertVectorsInput!): MutationResult!
   deleteVector(collection: String!, id: String!): MutationResult!
-  "Replaces the whole payload" updatePayload(collection: String!, id: String!, payload: JSON!, publicKey: String): GqlVector!
+  "Replaces the payload. The text stays, unless it names `content`" updatePayload(collection: String!, id: String!, payload: JSON!, publicKey: String): GqlVector!
 }
 )";
 

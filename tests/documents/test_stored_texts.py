@@ -41,7 +41,7 @@ def test_an_update_of_the_payload_keeps_the_text(docs):
     docs.client.ok("POST", f"{docs.path}/points", {"points": [{"id": "a", "text": "Bees.", "payload": {"n": 1}}]})
     point = docs.client.ok("PUT", f"{docs.path}/vectors/a", {"payload": {"m": 2}})
     assert (point["payload"], point["vector"]) == ({"m": 2, "content": "Bees."}, embedding("Bees."))
-    assert not docs.client.ok("PUT", f"{docs.path}/vectors/a", {"payload": {"content": None}})["payload"].get("content")
+    assert docs.client.ok("PUT", f"{docs.path}/vectors/a", {"payload": {"content": None}})["payload"] == {}
 
 
 def test_updates_that_keep_the_text_do_not_fail_each_other(docs):

@@ -63,7 +63,9 @@ function editPayload({ api }, collection, point, onSaved) {
   const submit = async () => {
     const payload = parseField("The payload", area.value);
     if (!isObject(payload)) throw new Error("The payload must be a JSON object");
-    await api.post("/update", { collection: collection.name, id: point.id, payload, if_version: point.version });
+    // The node keeps a text that the payload does not name.
+    const removed = typeof member(point.payload, "content") === "string" && !("content" in payload) ? { content: null } : {};
+    await api.post("/update", { collection: collection.name, id: point.id, payload: { ...payload, ...removed }, if_version: point.version });
     onSaved();
   };
   formDialog({ title: "Edit payload", body: field("Payload", area, "Replaces the whole payload, unless the point has changed meanwhile."), verb: "Save", submit });

@@ -48,7 +48,7 @@ type Changes struct {
 	// NamedVectors replaces the vectors that it names. A nil vector is deleted.
 	NamedVectors NamedVectors `json:"named_vectors,omitempty"`
 	Sparse       *Sparse      `json:"sparse,omitempty"`
-	// Payload replaces the whole payload. Metadata does so too, but keeps the text.
+	// Payload, or Metadata, replaces the payload. The text stays, unless it names "content".
 	Payload   Payload `json:"payload,omitempty"`
 	Metadata  Payload `json:"metadata,omitempty"`
 	Text      *string `json:"text,omitempty"`

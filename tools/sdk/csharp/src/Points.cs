@@ -38,7 +38,7 @@ public sealed record Changes
     public IReadOnlyDictionary<string, VectorData?>? NamedVectors { get; init; }
     public SparseVector? Sparse { get; init; }
 
-    /// <summary>Replaces the whole payload.</summary>
+    /// <summary>Replaces the payload. The text stays, unless it names <c>content</c>.</summary>
     public JsonObject? Payload { get; init; }
 
     /// <summary>Replaces the payload, but keeps the text.</summary>

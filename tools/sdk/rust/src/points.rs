@@ -40,7 +40,7 @@ pub struct Changes {
     pub named_vectors: BTreeMap<String, Option<Vector>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub sparse: Option<Sparse>,
-    /// Replaces the whole payload.
+    /// Replaces the payload. The text stays, unless it names `content`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub payload: Option<Value>,
     /// Replaces the payload, but keeps the text.

@@ -81,7 +81,7 @@ export interface Changes extends WriteOptions {
   /** null deletes a vector. */
   namedVectors?: Record<string, Vector | null>;
   sparse?: Sparse;
-  /** Replaces the whole payload. */
+  /** Replaces the payload. The text stays, unless it names `content`. */
   payload?: Payload;
   /** Replaces the payload, but keeps the text. */
   metadata?: Payload;

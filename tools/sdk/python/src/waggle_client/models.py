@@ -344,7 +344,7 @@ class HybridQuery(Query, total=False):
 
 
 class Changes(TypedDict, total=False):
-    """`payload` replaces the whole payload; `metadata` does so but keeps the text. None deletes a named vector."""
+    """`payload`, or `metadata`, replaces the payload but keeps the text. None deletes a named vector."""
 
     vector: Dense
     named_vectors: Mapping[str, Vector | None]

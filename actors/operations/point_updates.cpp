@@ -256,7 +256,7 @@ reply<std::vector<operation>> plan_update(write_run& run, point_update& update, 
   if (!update.sparse.empty())
     if (const auto same = co_await check_same_sparse(run.c, *run.reader, op.id, update.sparse); !same)
       co_return same.error();
-  if (chunked && op.vector)
+  if (chunked && op.vector && !(op.vector->empty() && config.may_lack_default_vector()))
     if (auto fine = check_vector(config, *op.vector); !fine) co_return fine.error();
   if (chunked) co_return co_await plan_text_update(run.c, *run.reader, op, text, run.embeddings, run.accepted_points());
   if (text || (op.payload && update.keep_content))

@@ -145,10 +145,11 @@ boost::asio::awaitable<result<embedder::batch>> embeddings::fetch(const std::str
     const auto sent = parts.next_call();
     auto request = embedding_http_request(p, embedding_request(p, sent, who.use), who.traceparent);
     request.answer_bytes_max = embedding_answer_bytes_max(p, sent.size());
-    auto answer = co_await post(p, request, "", sent, rest);
+    const bool can_divide = embedding_parts::can_divide(sent, who.use);
+    auto answer = co_await post(p, request, "", texts, rest, !can_divide);  // no word of the whole texts may be logged
     if (answer)
       parts.accept(std::move(*answer));
-    else if (is_provider_rejection(answer.error()) && embedding_parts::can_divide(sent, who.use))
+    else if (is_provider_rejection(answer.error()) && can_divide)
       parts.divide();
     else
       co_return answer.error();
@@ -182,7 +183,7 @@ boost::asio::awaitable<result<file_extractor::decoding>> embeddings::extract(std
 }
 
 boost::asio::awaitable<result<std::string>> embeddings::post(const embedding_provider& p, const http_client_request& request,
-                                                             std::string_view query, std::span<const std::string> texts, const caller& who) {
+                                                             std::string_view query, std::span<const std::string> texts, const caller& who, bool logs_refusal) {
   const auto now_ms = [] { return system_clock().steady_us() / 1000; };
   const auto until_ms = now_ms() + who.deadline_ms;
   for (int attempt = 1;; ++attempt) {
@@ -206,7 +207,7 @@ boost::asio::awaitable<result<std::string>> embeddings::post(const embedding_pro
     const int status = reply->status;
     if (status == 200) co_return std::move(reply->body);
     if (status == 400 || status == 413 || status == 422) {
-      if (!embedding_parts::can_divide(texts, who.use))
+      if (logs_refusal)
         log_event(log_level::warn, "embeddings", "the provider rejected the input",
                   {{"provider", p.name}, {"status", status}, {"texts", texts.size()}, {"why", loggable_reason(reply->body, p.api_key, query, texts)}});
       co_return provider_rejected(p, status, texts);

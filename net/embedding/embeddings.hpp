@@ -76,7 +76,8 @@ class embeddings final : public embedder, public file_extractor {
   /// The body of the answer to `request`, which is about `query` and `texts`. On the caller's context, in the tenant's turn, also within the
   /// provider's own timeout. Transient failures are retried.
   boost::asio::awaitable<result<std::string>> post(const embedding_provider& p, const http_client_request& request,
-                                                   std::string_view query, std::span<const std::string> texts, const caller& who);
+                                                   std::string_view query, std::span<const std::string> texts, const caller& who,
+                                                   bool logs_refusal = true);
 
   std::map<std::string, embedding_provider> providers_, rerankers_;
   std::optional<embedding_provider> extractor_;

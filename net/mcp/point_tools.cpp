@@ -89,11 +89,10 @@ tool_reply update_vector_tool(tool_run& run) {
   if (!id) co_return id.error();
   const auto done = co_await rest::write_points(run.c, write_form::update, run.collection, run.arguments);
   if (!done) co_return done.error();
-  const auto found = co_await ops::get_point(run.c, run.collection, *id);
-  if (!found) co_return found.error();
+  const auto reader = co_await run.c.db.open(run.c.scope, run.collection, false);
+  if (!reader) co_return reader.error();
   result_writer out;
-  out.json().member("status", "updated").member("vector_id", found->record.data.id.str());
-  out.json().member("collection", found->collection->record().config.name);
+  out.json().member("status", "updated").member("vector_id", *id).member("collection", (*reader)->record().config.name);
   co_return out.take();
 }
 

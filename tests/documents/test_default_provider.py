@@ -78,7 +78,8 @@ def test_own_vectors_meet_neither_the_model_nor_hashes(node):
 def test_each_protocol_creates_with_the_model(node):
     client = node.client()
     client.ok("POST", "/collections", {"name": "rest"})
-    client.ok("POST", "/graphql", {"query": 'mutation { createCollection(input: {name: "graphql"}) { name } }'})
+    mutation = {"query": 'mutation { createCollection(input: {name: "graphql"}) { name } }'}
+    client.ok("POST", "/graphql", mutation, {"Content-Type": "application/json"})
     assert call_tool(client, "create_collection", name="mcp")["embedding_provider"] == "small"
     written = call_tool(client, "insert_text", collection_name="agent", text=TEXT)
     assert written["created_collection"] == chosen("agent", 64, "small")

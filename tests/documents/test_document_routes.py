@@ -269,7 +269,7 @@ def test_without_a_model_a_document_is_ready_at_once(node):
     assert words.put("a", "# Bees\n\nThey dance.\n\n# Ants\n\nThey march.")["status"] == "ready"
     (hit,) = words.client.ok("POST", "/collections/docs/query", {"text": "marching"})["results"]
     assert (hit["id"], hit["payload"]["heading"]) == ("a#1", "Ants")
-    own = Library(node.client(), "own")
+    own = Library(node.client(), "own").create(embedding_provider="bm25", dimension=2, vector_source="client")
     own.client.ok("POST", "/collections/own/points", {"points": [{"id": 1, "vector": [1, 0]}]})
     assert "vectors of your own" in own.client.put(own.url("a"), {"text": "Bees."}).text
 

@@ -98,7 +98,7 @@ def test_an_erased_document_does_not_come_back(docs, model, old, new):
 @pytest.mark.parametrize("nodes", [1, 3])
 def test_a_write_that_races_with_the_model_reaches_the_version(start_world, nodes):
     world = start_world(nodes)
-    docs = Library(world.client("acme")).create(shards=2)
+    docs = Library(world.client("acme")).create()
     for n in range(8):
         docs.put(ID, prose(1 + n % 3 * 6, n), metadata=SHARED)
         if n % 2:

@@ -157,8 +157,11 @@ def test_joined_fields_are_embedded_as_they_are_now(node, tmp_path):
     fields = ("--text-field", "question", "--text-field", "answer")
     importer.load("faq.jsonl", records, *fields, "--embedding-provider", "small")
     docs = Library(node.client(), importer.collection)
-    for id_, payload in (("edited", {"answer": "Wasps"}), ("rewritten", {"content": "my own words"})):
-        docs.client.ok("POST", f"/qdrant{docs.path}/points/payload", {"points": [id_], "payload": payload})
+    # An upsert stores what it is given, so the content stays as it was joined.
+    edited = stored(docs)["edited"]
+    upsert(docs, [{"id": "edited", "vector": edited["vector"], "payload": edited["payload"] | {"answer": "Wasps"}}])
+    rewritten = stored(docs)["rewritten"]["payload"] | {"content": "my own words"}
+    docs.client.ok("PUT", f"{docs.path}/vectors/rewritten", {"payload": rewritten})
     docs.reembed("large")
     expected = {"edited": large_vector("Wasps\nWho dances?"), "rewritten": large_vector("my own words")}
     assert {id_: one["vector"] for id_, one in stored(docs).items()} == expected

@@ -31,9 +31,11 @@ def ids(response):
     return [hit["id"] for hit in response["results"]]
 
 
-def call_tool(client, name, **arguments):
+def call_tool(client, name, /, **arguments):
     message = {"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": {"name": name, "arguments": arguments}}
-    result = client.ok("POST", "/mcp", message, {"Accept": "application/json"})["result"]
+    result = client.ok(
+        "POST", "/mcp", message, {"Content-Type": "application/json", "Accept": "application/json, text/event-stream"}
+    )["result"]
     assert not result.get("isError"), result
     return json.loads(result["content"][0]["text"])
 

@@ -146,7 +146,7 @@ def test_mutations_run_in_order_and_stop_at_the_first_that_fails(client):
         b: updatePayload(collection: "docs", id: "none", payload: {step: 2}) { payload }
         c: updatePayload(collection: "docs", id: "p0", payload: {step: 3}) { payload } }""")
     assert answer["data"] is None and [error["path"] for error in answer["errors"]] == [["b"]]
-    assert client.ok("GET", "/collections/docs/vectors/p0")["payload"] == {"step": 1}
+    assert client.ok("GET", "/collections/docs/vectors/p0")["payload"] == {"step": 1, "content": "bee number 0"}
 
 
 def test_payloads_are_not_encrypted_yet(client):
@@ -171,7 +171,7 @@ def test_deeply_nested_payloads_are_shown(client):
     for _ in range(58):
         deep = {"a": deep}
     client.ok("PUT", "/collections/docs/vectors/p0", {"payload": deep})
-    assert data(client, '{ vector(collection: "docs", id: "p0") { payload } }')["vector"]["payload"] == deep
+    assert data(client, '{ vector(collection: "docs", id: "p0") { payload } }')["vector"]["payload"] == {**deep, "content": "bee number 0"}
 
 
 def test_variables_do_not_multiply(client):

@@ -97,7 +97,7 @@ constinit const route_group<tenant_backup_context> backup_routes = {
     {"POST", "/hub/backups/{id}/consolidate", needs::write, "backup.consolidate", consolidate_backup, "Merge an incremental backup and its bases into a full backup", ""},
     {"GET", "/hub/backups/schedule", needs::read, "backup.schedule", get_backup_schedule, "Show the backup schedule", ""},
     {"PUT", "/hub/backups/schedule", needs::write, "backup.set_schedule", set_backup_schedule, "Set the backup schedule",
-     R"({"every_hours":24,"mode":"incremental","full_every":7,"keep":14})"},
+     R"({"every_hours":24,"mode":"incremental","full_every":7,"keep":10})"},
     {"DELETE", "/hub/backups/schedule", needs::write, "backup.set_schedule", delete_backup_schedule, "Remove the backup schedule", ""},
     {"GET", "/hub/jobs", needs::read, "backup.jobs", list_backup_jobs, "List running and recent backup and restore jobs", ""},
     {"GET", "/hub/jobs/{id}", needs::read, "backup.jobs", get_backup_job, "Show the progress or result of a backup or restore job", ""},

@@ -24,7 +24,7 @@ def read(deployment, name):
 @pytest.fixture
 def name(deployment):
     """A collection with the chunked text `doc` and the short text `doc2`."""
-    name = deployment.create(dimension=16)
+    name = deployment.create(dimension=16, embedding_provider="bm25")
     assert len(insert(deployment, name, prose("heron"))) > 10
     insert(deployment, name, "short", id="doc2")
     return name

@@ -84,6 +84,7 @@ def test_rejected_input_is_the_callers_error(running, client, server, status, bo
 
 def test_a_search_of_all_collections_survives_one_rejection(client, server):
     insert(client, ["bees"])
+    client.ok("POST", "/collections", {"name": "plain", "embedding_provider": "none"})
     client.ok("POST", "/insert", {"collection": "plain", "id": "found", "text": "bees"})
     server.script.append((400, {}))
     answer = client.ok("POST", "/intelligent_search", {"query": "bees"})
@@ -150,7 +151,7 @@ def test_a_new_connection_that_drops_is_retried(make_node, tmp_path):
 def test_body_members_are_added_and_omitted(make_node, server, tmp_path):
     settings = configure(tmp_path, server, extra_body={"encoding_format": None, "options": {"truncate": True}})
     make_node(settings).start().client().ok("POST", "/embed", {"text": "wax", "model": "small"})
-    assert server.calls[0]["body"] == {"input": ["wax"], "options": {"truncate": True}}
+    assert server.calls[0]["body"] == {"input": ["wax"], "model": "text-small", "options": {"truncate": True}}
 
 
 def test_an_import_ends_at_a_permanent_error(running, server, tmp_path):

@@ -94,7 +94,7 @@ def check_every_route(client, endpoint):
         assert call["body"]["model"] == "text-small" and call["body"]["encoding_format"] == "float"
     assert endpoint.connections == 1, "one worker, one request at a time: the connection is used again"
     providers = client.ok("GET", "/stats")["providers"]
-    assert {"name": "small", "dimension": DIMENSION, "default": False} in providers
+    assert {"name": "small", "dimension": DIMENSION, "default": True} in providers
     assert KEY not in client.node.log_path.read_text()
 
 
@@ -213,8 +213,8 @@ def test_faults(make_client, endpoint, mode):
         check_failed(client.post("/collections/docs/search/text", {"query": "x"}), FAULTS[mode])
         check_failed(client.post("/collections/docs/hybrid_search", {"query": "x"}), FAULTS[mode])
         check_failed(client.post("/embed", {"text": "x", "model": "small"}), FAULTS[mode])
-        many = client.ok("POST", "/batch_search", {"collection": "docs", "queries": [{"query": "x"}]})
-        assert "it answered status 500" in many["results"][0]["error"]
+        many = client.post("/batch_search", {"collection": "docs", "queries": [{"query": "x"}]})
+        assert many.status == 422 and "it answered status 500" in many.json()["results"][0]["error"]
     log = client.node.log_path.read_text()
     assert KEY not in log and "secret-of" not in log
     limit = time.monotonic() + 5

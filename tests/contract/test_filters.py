@@ -31,7 +31,8 @@ def client(tmp_path_factory):
     with Node(tmp_path_factory.mktemp("filters")).start() as node:
         client = node.client()
         for name, shards in (("one", 1), ("three", 3), ("sealed", 1)):
-            client.ok("POST", "/collections", {"name": name, "dimension": 2, "sharding": {"shard_count": shards}})
+            client.ok("POST", "/collections", {"name": name, "dimension": 2, "sharding": {"shard_count": shards},
+                                               "text_analysis": {"fields": {"text": 1}}})
             upsert(client, name)
         client.seal("sealed")
         yield client
@@ -66,7 +67,7 @@ def test_other_searches(client, condition, wanted):
         "query": "nothing", "vector": VECTOR, "dense_k": 100, "limit": 100, "filter": condition})
     assert ids(hybrid) == wanted
     by_words = client.ok("POST", "/collections/one/search/text", {"query": "brown", "limit": 100, "filter": condition})
-    assert set(ids(by_words)) <= set(wanted)
+    assert ids(by_words) == [id for id in wanted if "brown" in str(POINTS[id].get("text")).lower()]
 
 
 @pytest.mark.parametrize("condition, wanted", FILTERS)

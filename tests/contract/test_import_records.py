@@ -47,7 +47,7 @@ def test_a_vector_under_an_unknown_name_is_not_guessed(importer):
     [({"place": [52.5, 13.25]}, []), ({"sizes": [1, 2, 3], "": [1, 2]}, []), ({"emb": [0.5, 1]}, ["--no-vector"])],
 )
 def test_other_numbers_stay_in_the_payload(importer, field, words):
-    assert "none; the node embeds the text" in importer.load("r.jsonl", jsonl({"text": "x"} | field), *words)
+    assert "none; the text is found by its words" in importer.load("r.jsonl", jsonl({"text": "x"} | field), *words)
     assert importer.payloads() == {"1": {"content": "x"} | field}
 
 

@@ -86,7 +86,7 @@ def test_large_writes_wait_only_for_their_own_graph_and_where_somebody_searches(
 def test_a_text_that_grows_beyond_one_write_is_refused(node, dimension, metadata_bytes, chunks):
     """The first two would take 40 and 10 GB. The last packs so well that it once got into the log, which no node could read after that."""
     client = node.client()
-    client.ok("POST", "/collections", {"name": "c", "dimension": dimension})
+    client.ok("POST", "/collections", {"name": "c", "dimension": dimension, "embedding_provider": "bm25"})
     text = {"collection": "c", "text": "bee " * 16 * chunks, "chunk_size": 64, "chunk_overlap": 0, "metadata": {"m": "a" * metadata_bytes}}
     assert client.post("/insert", text).code == "PAYLOAD_TOO_LARGE"
     client.ok("POST", "/insert", {"collection": "c", "text": "bee"})

@@ -23,7 +23,7 @@ def refused(answer):
 @pytest.mark.parametrize("path", ["/collections/c/search/text", "/collections/c/hybrid_search", "/semantic_search", "/contextual_search",
                                   "/intelligent_search", "/multi_collection_search"])
 def test_words(client, path):
-    where = {"collection": "c", "collections": ["c"]}
+    where = {"collections": ["c"]} if path in ("/intelligent_search", "/multi_collection_search") else {"collection": "c"}
     assert client.ok("POST", path, {**where, "query": "bee".ljust(TEXT_BYTES)})["results"]
     assert refused(client.post(path, {**where, "query": "bee".ljust(TEXT_BYTES + 1)})) == "query"
 
@@ -64,7 +64,7 @@ MANY = [{"vector": [1] * 8, "limit": 1, "filter": {"must": {"has_id": [f"id {n}"
 
 
 @pytest.mark.parametrize("path, body", [
-    ("/collections/c/search", {"vector": [1] * 8, "ignored": NUMBERS}),
+    ("/collections/c/search", {"vector": [1] * 8, "filter": {"must": {"has_id": [f"id {n}".ljust(160, "x") for n in range(100_000)]}}}),
     ("/graphql", {"query": "{ __typename }", "extensions": {"ignored": NUMBERS}}),
     ("/batch_search", {"collection": "c", "queries": MANY}),
     ("/qdrant/collections/c/points/search/batch", {"searches": MANY})], ids=["json", "graphql", "batch", "qdrant"])

@@ -34,7 +34,7 @@ def post(client, path, body):
 def test_a_backlog_that_cannot_be_sealed_slows_and_then_refuses_its_writer(make_node):
     node = make_node(BUDGET).start()
     client = node.client()
-    client.ok("POST", "/collections", {"name": "wide", "dimension": 65536})
+    client.ok("POST", "/collections", {"name": "wide", "dimension": 65536, "embedding_provider": "bm25"})
     client.ok("POST", "/collections", {"name": "tiny", "dimension": 2})
     client.ok("POST", "/collections/wide/search", {"vector": [1] * 65536})  # loads it
     obstacle = node.data_dir / str(uuid.UUID(int=0))

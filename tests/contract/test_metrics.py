@@ -138,6 +138,7 @@ def scrape(tmp_path_factory):
         client.ok("POST", "/collections", {"name": "docs", "dimension": 2, "metric": "euclidean"})
         for first in range(0, POINTS, 3000):
             points = [{"id": str(n), "vector": [n, 1]} for n in range(first, first + 3000)]
+            points[0]["payload"] = {"content": "honey"}
             client.ok("PUT", "/collections/docs/points", {"points": points})
         client.seal("docs")
         client.ok("POST", "/collections/docs/search", {"vector": [5, 1], "limit": 7})

@@ -79,7 +79,7 @@ def test_invalid_rerank_options_are_refused(start, models):
     assert refusal(rerank={"provider": "small"})["code"] == "UNSUPPORTED_PROVIDER"
     tei = {"provider": "tei"}
     assert refusal(rerank="tei")["details"]["field"] == "rerank"
-    assert refusal(rerank=tei | {"depth": 5})["details"]["field"] == "rerank"
+    assert refusal(rerank=tei | {"depth": 5})["details"]["field"] == "rerank.depth"
     assert refusal(rerank=tei | {"candidates": 5}, limit=6)["details"]["field"] == "rerank.candidates"
     assert refusal(rerank=tei, offset=45)["details"]["field"] == "rerank.candidates"
     assert refusal(rerank=tei | {"candidates": 1001})["details"]["field"] == "candidates"
@@ -208,7 +208,8 @@ def test_the_command_line_creates_with_a_provider_and_a_language_and_searches(st
     assert node.client().ok("GET", "/collections/trees/vectors/a")["vector"] == embedding("die Bäume")
     assert found("--keyword-only") == ["a"]
     assert found("--rerank") == ["b", "a"]
-    assert "--embedding-provider" in run("import", source, "--collection", "words", "--create").stdout
+    assert run("import", source, "--collection", "words", "--create").returncode == 0
+    assert node.client().ok("GET", "/collections/words")["embedding_provider"] == "small"
     made = json.loads(run("collections", "create", "c", "--embedding-provider", "small", "--language", "dutch").stdout)
     assert (made["dimension"], made["text_analysis"]["language"]) == (64, "dutch")
     for other in (("--embedding-provider", "bm25"), ("--language", "french")):
@@ -218,7 +219,7 @@ def test_the_command_line_creates_with_a_provider_and_a_language_and_searches(st
 
 def test_chunks_have_the_size_that_the_provider_asks_for(make_node, models, tmp_path):
     client = make_node(providers_setting(tmp_path, models.embedder(chunk_size=200))).start().client()
-    assert client.ok("POST", "/collections", {"name": "docs", "provider": "small"})["embedding_provider"] == "small"
+    client.ok("POST", "/collections", {"name": "docs", "embedding_provider": "small"})
     text = " ".join(f"word{n}" for n in range(200))
 
     def longest_embedded(path, body):
@@ -229,4 +230,5 @@ def test_chunks_have_the_size_that_the_provider_asks_for(make_node, models, tmp_
     assert 150 < longest_embedded("/insert", {"text": text}) <= 200
     assert 150 < longest_embedded("/insert_texts", {"texts": [{"text": text}]}) <= 200
     assert 400 < longest_embedded("/insert", {"text": text, "chunk_size": 500}) <= 500
+    client.ok("POST", "/collections", {"name": "words", "embedding_provider": "none"})
     assert not client.ok("POST", "/insert", {"collection": "words", "text": text})["chunked"]

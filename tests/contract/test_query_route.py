@@ -288,7 +288,8 @@ def test_a_hybrid_threshold_holds_for_every_result(client, alpha):
         assert sorted(ids(flat(pages))) == sorted(near)
 
 
-def test_other_routes_point_to_the_right_one(client):
+def test_other_routes_refuse_its_options(client):
     for option in ({"group_by": "n"}, {"mode": "keyword"}, {"diversity": 0.5}):
-        assert "/{name}/query" in client.post("/collections/docs/search/text", {"query": "honey"} | option).text
+        refused = client.post("/collections/docs/search/text", {"query": "honey"} | option)
+        assert [refused.json()["details"]["field"]] == list(option)
     assert "/vectors/{id}" in client.get("/collections/docs/points/a").json()["message"]

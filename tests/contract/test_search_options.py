@@ -72,8 +72,12 @@ def test_pages_in_batches_and_other_protocols(deployment, name):
 
     check_pages(in_a_batch)
     check_pages(by_graphql)
-    for tool in ("search", "search_semantic", "search_hybrid"):
-        check_pages(lambda tool=tool, **page: Mcp(client).use(tool, collection=name, query="honey", **page)["results"])
+    for tool, limit_name in (("search", "limit"), ("search_semantic", "max_results"), ("search_hybrid", "final_k")):
+
+        def by_tool(limit, tool=tool, limit_name=limit_name, **page):
+            return Mcp(client).use(tool, collection=name, query="honey", **page, **{limit_name: limit})["results"]
+
+        check_pages(by_tool)
 
 
 @pytest.mark.parametrize("algorithm", [None, "rrf", "weighted"])

@@ -195,8 +195,8 @@ def test_stop_words_count_only_in_phrases(node, stop_words):
     ("analysis", "field"),
     [
         ("german", "text_analysis"),
-        ({"langauge": "german"}, "langauge"),
-        ({"stemmer": "german"}, "text_analysis"),
+        ({"langauge": "german"}, "text_analysis.langauge"),
+        ({"stemmer": "german"}, "text_analysis.stemmer"),
         ({"language": "de"}, "text_analysis.language"),
         ({"language": 7}, "text_analysis.language"),
         ({"tokenizer": "word"}, "text_analysis.tokenizer"),

@@ -15,8 +15,9 @@ def ctl(port, *arguments, code=0, input=""):
 
 
 def test_points_are_written_and_found(node):
-    flat = ctl(node.port, "upsert", "a b", '{"id": "own", "text": "wax", "color": "red"}')
-    assert flat.stdout == "1 inserted, 0 updated\n" and "warning: 'points.color' was ignored" in flat.stderr
+    flat = ctl(node.port, "upsert", "a b", '{"id": "own", "text": "wax", "color": "red"}', code=1)
+    assert "points.color: is unknown" in flat.stderr
+    assert ctl(node.port, "upsert", "a b", '{"id": "own", "text": "wax"}').stdout == "1 inserted, 0 updated\n"
     ctl(node.port, "upsert", "a b", "-", "--chunk-size=128", input=json.dumps([{"id": "t", "text": "wax comb " * 40}]))
     ctl(node.port, "--dry-run", "upsert", "a b", '{"text": "wax"}', code=2)
     assert "t#2" in ctl(node.port, "--dry-run", "query", "a b", "comb").stdout

@@ -231,7 +231,13 @@ def transfer(tenant):
 
 def export(tenant):
     yield
+    library = Library(tenant.client(), "library")
+    is_pending = "documents" in tenant.features and library.get("pending")["status"] == "pending"
+    if is_pending:  # JSON Lines cannot hold it.
+        library.client.ok("DELETE", library.url("pending"))
     path = migrate(tenant, "export", format="jsonl")["export_path"]
+    if is_pending:
+        library.put("pending", MARKER)
     target = Tenant(tenant.deployment, tenant.features)
     as_target = {"node": tenant.deployment.nodes[0], "token": target.key["key"]}
     ctl_ok("import", path, "--collection", "docs", "--create", **as_target)

@@ -111,10 +111,11 @@ def test_an_emptied_graph_takes_another_tenants(world, graph, kind):
 @pytest.mark.parametrize("emptied", [False, True])
 def test_restores_leave_the_graph_of_a_migration_alone(hub, make_node, emptied):
     environment = {**hub.environment, "HIVEHUB_INBOUND_SERVICE_SECRET": INBOUND_SECRET}
-    node, size = make_node({}, environment).start(), 20_000
+    node, size = make_node().start(), 20_000
     Cypher(node.client()).rows("UNWIND range(1, $size) AS n CREATE (:Cell {n: n})", size=size)
     assert node.stop() == 0
     node.settings |= hub.settings(**NO_LIMITS)
+    node.environment |= environment
     world = GraphTenants(hub, node.start())
     graph, operator = world.graph("acme"), world.service()
     add_collection(graph.client)

@@ -275,7 +275,7 @@ def test_too_many_and_no_compression(make_node):
 def test_turned_off(make_node):
     client = make_node({"backup.enabled": "false"}).start().client()
     for method, path in (("GET", "/hub/backups"), ("POST", "/hub/backups/restore"), ("GET", "/hub/backups/x"), ("POST", "/hub/backups/upload")):
-        answer = client.request(method, path, {"name": "x", "backup_id": "x"} if method == "POST" else None)
+        answer = client.request(method, path, {"backup_id": "x"} if method == "POST" else None)
         assert answer.status == 503 and answer.code == "BACKUP_DISABLED", answer
     assert client.ok("GET", "/health")["backup"] == {"enabled": False}
 

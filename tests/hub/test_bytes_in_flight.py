@@ -96,7 +96,7 @@ def test_a_slow_oversized_body_yields_only_when_another_needs_its_place(world):
 def test_a_text_is_charged_for_what_it_becomes(world, dimension, metadata_bytes):
     """Each chunk of 64 bytes becomes a point of 256 KiB."""
     acme = world.client("acme")
-    acme.ok("POST", "/collections", {"name": "texts", "dimension": dimension})
+    acme.ok("POST", "/collections", {"name": "texts", "dimension": dimension, "embedding_provider": "bm25"})
     options = {"collection": "texts", "chunk_size": 64, "chunk_overlap": 0, "metadata": {"m": "a" * metadata_bytes}}
     assert acme.ok("POST", "/insert", {**options, "text": "bee " * 16 * 2})["vectors_created"] == 2
     refusal = acme.post("/insert", {**options, "text": "bee " * 16 * 400})

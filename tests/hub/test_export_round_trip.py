@@ -11,7 +11,8 @@ from test_tenant_exports import checked, lines_of
 @pytest.mark.parametrize("form, file", [("jsonl", ""), ("npy", "docs.jsonl"), ("fvecs", "docs.fvecs")])
 def test_an_export_comes_back_equal(world, form, file):
     acme = world.client("acme")
-    acme.ok("POST", "/collections", {"name": "docs", "dimension": 3, "metric": "dot", "description": "Of bees"})
+    settings = {"dimension": 3, "metric": "dot", "description": "Of bees", "embedding_provider": "bm25"}
+    acme.ok("POST", "/collections", {"name": "docs", **settings})
     points = [
         {"id": 7, "vector": [0.1, 1e-30, -3], "payload": {"text": "t", "embedding": [1.5, 2], "metadata": {"a": 1.0}}},
         {"id": "8", "vector": [1, 2, 3], "sparse": {"indices": [4], "values": [0.5]}, "expires_at": 4133980800000},

@@ -58,7 +58,7 @@ def test_what_is_denied_is_recorded_and_does_nothing(world):
 
 def test_the_order_of_the_checks(start_world):
     world = start_world(**FORWARDED, **{"security.ip.enabled": "true", "security.ip.global_blocklist": "192.0.2.0/24",
-                                        "security.ip.default_policy": "deny", "security.ip.global_allowlist": "198.51.100.0/24,203.0.113.0/24"})
+                                        "security.ip.allow_private": "true", "security.ip.global_allowlist": "198.51.100.0/24,203.0.113.0/24"})
     acme = world.users["acme"]
     world.hub.ip_lists(acme, allow=["192.0.2.1", "198.51.100.0/24", "10.0.0.0/8", "8.8.8.8"])
     client = world.client("acme")

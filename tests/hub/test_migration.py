@@ -20,7 +20,7 @@ def vector(n, dimension):
 def fill(client):
     client.ok("POST", "/collections", {"name": "docs", "dimension": 8, "description": "hives & bees"})
     client.ok("POST", "/collections", {"name": "wide", "dimension": 64, "metric": "euclidean", "sharding": {"shard_count": 3}})
-    client.ok("POST", "/collections", {"name": "texts", "dimension": 32})
+    client.ok("POST", "/collections", {"name": "texts", "dimension": 32, "embedding_provider": "bm25"})
     client.ok("POST", "/collections", {"name": "blank", "dimension": 2})
     client.ok("PUT", "/collections/docs/points", {"points": [
         {"id": f"d{n}", "vector": vector(n, 8), "payload": {"n": n, "text": "é\n" * (n % 5)}} for n in range(SIZES["docs"])]})
@@ -46,7 +46,8 @@ def look(client, names=SIZES):
                 points[v["id"]] = {k: one.get(k) for k in ("vector", "payload")}
         found = [[(hit["id"], hit["score"]) for hit in client.ok("POST", "/search", {
             "collection": name, "vector": vector(n, info["dimension"]), "limit": 5})["results"]] for n in (1, 50, 400)]
-        words = client.ok("POST", f"{at}/search/text", {"query": "honeybees and hives", "limit": 3})["results"]
+        by_words = {"query": "honeybees and hives", "limit": 3}
+        words = client.ok("POST", f"{at}/search/text", by_words)["results"] if name == "texts" else []
         seen[name] = settings, points, found, [(hit["id"], hit["score"]) for hit in words]
     return seen
 

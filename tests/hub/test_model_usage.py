@@ -33,6 +33,7 @@ def test_use_is_counted_reported_and_restored(start_world, models, tmp_path):
     acme.ok("POST", "/collections/docs/search/text", {"query": "honey", "rerank": True})
     models.script = [(401, {})]
     assert acme.post("/embed", {"text": "not billed", "model": "small"}).status == 503
+    birch.ok("POST", "/collections", {"name": "docs", "embedding_provider": "bm25"})
     birch.ok("POST", "/insert", {"collection": "docs", "text": "the built-in provider is no model"})
     expected = (4, 11 + 5, 3, 11 + 3 * 5)
     assert (used(stats(acme)), used(stats(birch))) == (expected, (0, 0, 0, 0))

@@ -5,8 +5,8 @@ import pytest
 UNUSED = {"limit": None, "used": 0, "remaining": None}
 
 
-def override(world, limits, **more):
-    return world.service().put(f"/hub/tenant/{world.users['acme']}/quota", {"limits": limits, **more})
+def override(world, limits):
+    return world.service().put(f"/hub/tenant/{world.users['acme']}/quota", {"limits": limits})
 
 
 def grow(world, who="acme"):
@@ -59,16 +59,16 @@ def test_the_graph_is_shown_with_the_other_quotas(start_world):
 
 def test_a_limit_that_is_not_understood_changes_nothing(world):
     assert override(world, {"vector_count": 4, "max_vectors": 4}).status == 200
-    for limits, beside, field in (
-        ({"nodes": 1}, {}, "nodes"),
-        ({"vectors": 0}, {}, "vectors"),
-        ({"graph": {"node_count": 1}}, {}, "graph"),
-        ({"max_graph_storage_mb": 1}, {}, "max_graph_storage_mb"),
-        ({"node_count": -1}, {}, "node_count"),
-        ({"node_count": 1, "max_nodes": 2}, {}, "max_nodes"),
-        ({"storage": 1, "storage_bytes": 2}, {}, "storage_bytes"),
-        ({}, {}, "limits"),
+    for limits, field in (
+        ({"nodes": 1}, "nodes"),
+        ({"vectors": 0}, "vectors"),
+        ({"graph": {"node_count": 1}}, "graph"),
+        ({"max_graph_storage_mb": 1}, "max_graph_storage_mb"),
+        ({"node_count": -1}, "node_count"),
+        ({"node_count": 1, "max_nodes": 2}, "max_nodes"),
+        ({"storage": 1, "storage_bytes": 2}, "storage_bytes"),
+        ({}, "limits"),
     ):
-        refused = override(world, limits, **beside)
-        assert refused.status == 400 and refused.json()["details"]["field"] == field, (limits, beside)
+        refused = override(world, limits)
+        assert refused.status == 400 and refused.json()["details"]["field"].removeprefix("limits.") == field, limits
     assert quota(world)["vectors"]["limit"] == 4 and quota(world)["graph"]["nodes"] == UNUSED

@@ -38,7 +38,8 @@ def test_the_list_is_short_and_every_array_has_items(core, mcp):
     assert len(json.dumps(core.call("tools/list"), separators=(",", ":"))) < 6000, "2,000 tokens of three bytes"
     arrays = [*arrays_in(core.tools()), *arrays_in(mcp.tools())]
     assert len(arrays) > 40 and [one for one in arrays if "items" not in one] == []
-    assert Mcp(mcp.client, path="/mcp?tools=cor").tools() == mcp.tools()
+    with pytest.raises(McpError, match="must be core"):
+        Mcp(mcp.client, path="/mcp?tools=cor").tools()
 
 
 @pytest.mark.parametrize("transport", ["http", "stdio"])
@@ -113,7 +114,7 @@ def test_mistakes_are_results_that_say_what_to_do(core):
         ("search", {"text": "bee", "rerank": {"candidate": 9}}, "candidates"),
         ("search", {}, "text"),
         ("upsert_points", {"points": [{"id": "c"}]}, "`text` or a `vector`"),
-        ("upsert_points", {"points": [{"vector": [1] * 512}, {"text": "x"}]}, "vectors of your own"),
+        ("upsert_points", {"points": [{"vector": [1] * 3}, {"text": "x"}]}, "has 512"),
         ("delete_points", {"ids": ["none"]}, "'none'"),
         ("get_point", {"id": "none"}, "list_points"),
         ("delete_points", {"ids": ["none"]}, "list_points"),

@@ -107,7 +107,7 @@ def test_a_statement_needs_the_class_of_what_it_does(world):
     agent = world.client(world.hub.key(world.users["acme"], "MCP", functions=["execute_cypher"]))
     assert list(Mcp(agent).tools()) == ["execute_cypher"]
     assert refusal(Mcp(agent), "execute_cypher", query=statements["D"]).code == FORBIDDEN
-    assert refusal(Mcp(agent), "create_node", labels=[]).data["function"] == "create_node"
+    assert refusal(Mcp(agent), "get_stats").data["function"] == "get_stats"
     assert agent.post("/cypher", {"query": "RETURN 1"}).code == "FORBIDDEN"
 
 

@@ -29,7 +29,7 @@ WORKS = {
     "contextual_search": {"collection": "docs", "query": "honey", "context_filters": {"kind": "bee"}},
     "search_extra": {"collection": "docs", "query": "honey", "strategies": ["basic", "hybrid", "intelligent"]},
     "batch_search": {"collection": "docs", "queries": [{"query": "honey"}, {"query": "hive"}]},
-    "embed_text": {"text": "honey"},
+    "embed_text": {"text": "honey", "model": "bm25"},
     "execute_cypher": {"query": "MATCH (b:Bee {name: $name}) RETURN b", "params": {"name": "Maya"}},
     "create_node": {"labels": ["Bee"], "properties": {"name": "Willy"}},
     "create_relationship": {"source_id": 0, "target_id": 0, "rel_type": "GROOMS", "properties": {"daily": True}},

@@ -145,9 +145,6 @@ result<wanted_collection> read_collection(json_value json, std::string name, con
   config.quantization = defaults.quantization;
   if (auto read = read_quantization(body["quantization_config"], config.quantization); !read) return read.error();
   if (auto read = read_graph(body["hnsw_config"], config.hnsw); !read) return read.error();
-  if (body["vectors"].missing() && body["sparse_vectors"].missing())
-    for (const auto* stray : {"size", "distance", "dimension", "metric", "vector", "vector_size", "vector_config"})
-      if (!body[stray].missing()) return failure::validation("vectors", "must be an object with size and distance, or {} for none");
   if (auto read = read_vector_config(body["vectors"], body["sparse_vectors"], !body["quantization_config"].missing(), wanted); !read) return read.error();
   rest::decoder d(json);
   config.shard_count = static_cast<std::uint32_t>(body.number("shard_number", 64, d).value_or(1));

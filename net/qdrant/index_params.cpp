@@ -18,6 +18,7 @@ bool is_one_of(const json_value& value, std::initializer_list<std::string_view> 
 
 result<void> read_graph(const json_value& hnsw, hnsw_params& graph) {
   if (hnsw.missing()) return {};
+  if (auto known = check_members(hnsw, request_kind::hnsw); !known) return known;
   rest::decoder d(hnsw);
   // Qdrant's users turn the graph off with 0, for a bulk upload or for one graph per payload value. Here one graph
   // serves both, and the nearest valid value would ruin its recall.

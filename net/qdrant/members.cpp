@@ -41,7 +41,12 @@ std::string_view own_members(request_kind kind) {
       return "vectors sparse_vectors shard_number sharding_method replication_factor write_consistency_factor "
              "hnsw_config quantization_config quantization strict_mode_config metadata params config "
              "optimizers_config optimizer_config wal_config on_disk_payload payload id_tracker rescoring_strategy "
-             "read_fan_out_factor read_fan_out_delay_ms vector_config vector_size size dimension distance metric ";
+             "read_fan_out_factor read_fan_out_delay_ms ";
+    case vector_params:
+      return "size distance datatype multivector_config hnsw_config quantization_config on_disk memory index modifier ";
+    case hnsw:
+      return "m ef_construct full_scan_threshold max_indexing_threads on_disk memory payload_m inline_storage "
+             "indexing_algorithm indexing_effort ";
     case added_vector: return "dense sparse ";
     case payload_index: return "field_name field_schema ";
     case alias_changes: return "actions ";

@@ -26,6 +26,8 @@ enum class request_kind : std::uint8_t {
   matrix,
   bare,  ///< one that has no members of its own
   settings,
+  vector_params,
+  hnsw,
   added_vector,
   payload_index,
   alias_changes,

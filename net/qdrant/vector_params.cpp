@@ -21,6 +21,7 @@ std::string noted_as(const vector_target& target, std::string_view setting) {
 }
 
 result<void> read_space_settings(const json_value& params, vector_space& space) {
+  if (auto known = check_members(params, request_kind::vector_params); !known) return known;
   rest::decoder d(params);
   static_cast<void>(d.optional_boolean({"on_disk"}));
   if (space.layout.kind == vector_kind::sparse) {

@@ -58,10 +58,10 @@ def test_a_query_that_cannot_apply(api, body, words):
         (HYBRID, {"sparse_using": "words", "query": "bees"}, "needs a query_sparse"),
         (HYBRID, {"sparse_using": "half", "query_sparse": WORDS, "query": "bees"}, "must name a sparse vector"),
         (HYBRID, {"sparse_using": "other", "query_sparse": WORDS, "query": "bees"}, "Not existing vector name"),
-        ("/batch_search", {"collection": "docs", "using": "half", "queries": [{"vector": HALF}]}, "each query"),
-        ("/collections/docs/search/text", {"using": "half", "query": "bees"}, "beside a vector"),
-        ("/collections/docs/search/file", {"using": "half", "file_path": "a"}, "beside a vector"),
-        ("/collections/docs/search", {"sparse_using": "words", "vector": [1] * 8}, "only hybrid search"),
+        ("/batch_search", {"collection": "docs", "using": "half", "queries": [{"vector": HALF}]}, "using: is unknown"),
+        ("/collections/docs/search/text", {"using": "half", "query": "bees"}, "using: is unknown"),
+        ("/collections/docs/search/file", {"using": "half", "file_path": "a"}, "using: is unknown"),
+        ("/collections/docs/search", {"sparse_using": "words", "vector": [1] * 8}, "sparse_using: is unknown"),
     ],
 )
 def test_a_name_in_the_wrong_place(api, path, body, words):

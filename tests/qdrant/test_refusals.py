@@ -82,6 +82,8 @@ REFUSALS = [
     ("PUT /points", {"batch": {"ids": [], "vectors": {"a": []}}, "points": [POINT]}, "batch"),
     ("PATCH ", {"hnsw_config": {"m": 32}, "vectors": {"nope": {}}}, "nope"),
     ("PATCH ", {"vectors": {"a": {"size": 3}}}, "size"),
+    ("PUT _new", {"vectors": {**VECTORS, "dtype": "uint8"}}, "dtype"),
+    ("PUT _new", {"vectors": VECTORS, "hnsw_config": {"ef_construction": 64}}, "'ef_construct'"),
     ("PUT _new", {"vectors": VECTORS, "init_from": {"collection": "docs"}}, "init_from"),
     ("PUT _other", {"config": {"params": {"vectors": VECTORS, "sparse_vectors": {"": {}}}}}, "sparse_vectors"),
 ]

@@ -61,6 +61,9 @@ def change(client):
     snapshot = client.create_snapshot("docs")
     assert [one.name for one in client.list_snapshots("docs")] == [snapshot.name]
     assert client.delete_collection("docs") and not client.collection_exists("docs")
+    # As in Qdrant, a snapshot outlives its collection.
+    assert [one.name for one in client.list_snapshots("docs")] == [snapshot.name]
+    assert client.delete_snapshot("docs", snapshot.name)
 
 
 assert importlib.metadata.version("qdrant-client").startswith(sys.argv[1] + ".")

@@ -96,7 +96,8 @@ class Switched:
 
     def standalone(self):
         assert self.node.stop() == 0
-        self.node.settings = {k: v for k, v in self.node.settings.items() if k.startswith("logging")}
+        self.node.settings = {k: v for k, v in self.node.settings.items() if k.startswith("logging")} | {"hub.enabled": "false"}
+        del self.node.environment["HIVEHUB_INBOUND_SERVICE_SECRET"]
         return look(self.node.start().client())
 
     def drift(self):

@@ -1,6 +1,8 @@
 """Nodes that offload tenants to a bucket, and what a tenant can see of its data."""
 
+import os
 import time
+from pathlib import Path
 
 from cluster_nodes import Cluster
 from cluster_world import INBOUND_SECRET
@@ -105,7 +107,9 @@ class OffloadTenant:
         }
 
     def files(self, node=None):
-        return sorted(((node or self.world.node).data_dir / self.id).rglob("*.segment"))
+        """Unlike `rglob`, `os.walk` passes over a folder that the node deletes meanwhile."""
+        folders = os.walk((node or self.world.node).data_dir / self.id)
+        return sorted(Path(folder, name) for folder, _, names in folders for name in names if name.endswith(".segment"))
 
 
 def when_served(request):

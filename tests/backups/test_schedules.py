@@ -73,6 +73,18 @@ def test_chains_end_and_old_ones_go(later):
     assert [b["id"] for b in client.ok("GET", "/hub/backups")["backups"]] == there
 
 
+def test_keep_spares_the_last_backup_of_a_collection(later):
+    node, pass_hours = later
+    client = node.client()
+    for name in ("first", "second"):
+        fill(client, name, 3)
+    for name in ("first", "second", "second"):
+        client.ok("PUT", "/hub/backups/schedule", {"every_hours": 2, "keep": 1, "collections": [name]})
+        client = pass_hours(2)
+        wait_until(lambda client=client: runs(client, "made") == 1, 40)
+    wait_until(lambda: [b["collections"] for b in client.ok("GET", "/hub/backups")["backups"]] == [["second"], ["first"]])
+
+
 def test_one_that_fails_says_why(later):
     node, pass_hours = later
     client = node.client()

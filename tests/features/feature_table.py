@@ -167,6 +167,27 @@ def snapshots(tenant):
     tenant.points_version = saved
 
 
+def archived_snapshots(tenant):
+    client = tenant.client()
+    payloads = [] if "quotas" in tenant.features else [{"text": MARKER}]  # That quota has no room for a point.
+    client.ok("POST", "/collections", {"name": "deleted", "dimension": 2})
+    for payload in payloads:
+        client.ok(
+            "POST", "/collections/deleted/points", {"points": [{"id": "a", "vector": [1, 0], "payload": payload}]}
+        )
+    path = "/collections/deleted/snapshots/" + client.ok("POST", "/collections/deleted/snapshot")["id"]
+    client.ok("DELETE", "/collections/deleted")
+    acted = yield
+    client = tenant.client()
+    if "erasure" in acted:
+        assert client.get("/collections/deleted/snapshots").status == 404
+        return
+    client.ok("POST", f"{path}/restore")
+    assert [one["payload"] for one in client.ok("GET", "/collections/deleted/vectors")["vectors"]] == payloads
+    client.ok("DELETE", "/collections/deleted")
+    client.ok("DELETE", path)
+
+
 def backups(tenant):
     saved, backup = tenant.state, back_up(tenant.client(), format="json")
     yield
@@ -305,6 +326,7 @@ FEATURES = {
     "key_rotation": Feature(key_rotation, ("encryption",)),
     "split": Feature(split, ("cluster", "split")),
     "crash": Feature(crash),
+    "archived_snapshots": Feature(archived_snapshots),
     "backups": Feature(backups),
     "shared_backups": Feature(backups, ("shared_backups",)),
     "incremental_backups": Feature(incremental_backups),

@@ -416,8 +416,9 @@ reply<std::string> scroll(context& c, const open_collection& in, page& p, const 
       return usable.error();
     const memory_request reserve = [&c](std::size_t bytes) { return c.scope.reserve_answer(bytes); };
     const auto list = [&](std::size_t limit) { return points_of_page(views, p, limit); };
-    const auto rows = point_budget(views, &reserve).find_up_to(0, p.order ? p.limit : p.limit + 1, list);
+    auto rows = point_budget(views, &reserve).find_up_to(0, p.order ? p.limit : p.limit + 1, list);
     if (!rows) return rows.error();
+    if (p.show.vector) read_vectors(*rows);
     if (rows->empty())
       if (const auto fine = check_order(in, p.order, p.accept); !fine) return fine.error();
     return encode(*rows);

@@ -181,12 +181,13 @@ def test_the_setting_moves_a_collection_to_disk_and_back(node):
     assert client.ok("POST", "/collections/docs/reencode", {"target_encoding": "fp32"})["state"] == "completed"
 
 
-def test_a_value_that_earlier_releases_ignored_is_still_accepted_and_changes_nothing(node):
+def test_a_setting_that_is_no_boolean_is_refused(node):
     client = node.client()
-    for name, on_disk in (("memory", "yes"), ("disk", True)):
-        client.ok("POST", "/collections", {"name": name, "dimension": 2, "on_disk": on_disk})
-        client.ok("PUT", f"/collections/{name}", {"on_disk": 0})
-        assert client.ok("GET", f"/collections/{name}").get("on_disk", False) == (name == "disk")
+    config = {"name": "docs", "dimension": 2}
+    assert client.post("/collections", config | {"on_disk": "yes"}).code == "VALIDATION_ERROR"
+    client.ok("POST", "/collections", config | {"on_disk": True})
+    assert client.put("/collections/docs", {"on_disk": 0}).code == "VALIDATION_ERROR"
+    assert client.ok("GET", "/collections/docs")["on_disk"]
 
 
 def test_writes_by_filter_work_on_disk(node):

@@ -195,7 +195,9 @@ class Writer(threading.Thread):
         self.pending = None
         found = self.client.ok("GET", f"/collections/{name}/vectors/{id}")
         payload = self.payload()
-        value = Value(canonical(payload), self.world[name].points[id].vector)
+        before = self.world[name].points[id]
+        text = {key: kept for key, kept in json.loads(before.payload).items() if key == "content"}  # an update keeps it
+        value = Value(canonical(payload | text), before.vector)
         return Step("update", "PUT", f"/collections/{name}/vectors/{id}",
                     {"payload": payload, "if_version": found["version"]}, self.changed(name, {id: value}))
 

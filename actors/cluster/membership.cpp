@@ -13,6 +13,7 @@
 #include "base/codec.hpp"
 #include "base/crypto.hpp"
 #include "base/log.hpp"
+#include "cluster/control/effects.hpp"
 #include "storage/format_gate.hpp"
 #include "storage/seal/secret_file.hpp"
 

@@ -10,14 +10,18 @@
 #include "actors/client/node_records.hpp"
 #include "actors/protocol/groups.hpp"
 #include "actors/protocol/peer_rpc.hpp"
-#include "cluster/control/effects.hpp"
+#include "cluster/control/group_member.hpp"
 #include "cluster/control/join_protocol.hpp"
 #include "cluster/control/member_book.hpp"
+#include "storage/log/fwd.hpp"
 
 namespace waggle {
 
 class handover_gate;
 class warm_replicas;
+namespace effect {
+struct change_replica;
+}
 
 class membership {
  public:

@@ -8,6 +8,7 @@
 #include "base/codec.hpp"
 #include "base/log.hpp"
 #include "storage/format_gate.hpp"
+#include "storage/log/operation.hpp"
 
 namespace waggle {
 namespace {

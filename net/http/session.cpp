@@ -51,9 +51,7 @@ class session final : public connection,
   void begin_drain() override;
   void abort() override;
   bool must_yield(std::int64_t now_us) override { return (phase_ == phase::body || phase_ == phase::writing) && delays_others(now_us); }
-  std::int64_t idle_since_us() const override {
-    return phase_ == phase::idle && !expired_ ? deadline_us - std::int64_t{options_.keepalive_ms} * 1000 : no_deadline;
-  }
+  std::int64_t idle_since_us() const override { return phase_ == phase::idle && !expired_ ? deadline_us - options_.keepalive_ms * 1000L : no_deadline; }
 
  private:
   enum class phase : std::uint8_t { handshake, idle, head, body, handling, writing, closing };

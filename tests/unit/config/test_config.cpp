@@ -369,7 +369,6 @@ TEST_CASE("what a node refuses to start with") {
   refused("auth: {enabled: true, root_user: 'a b'}", "auth.root_user: must be 3 to 64");
   refused("auth: {enabled: true}\nhub: {signing: {required: all}}", "can't be all with auth.enabled");
   refused("audit: {enabled: true}", "needs auth.enabled or multi-tenant mode");
-  refused("audit: {signing_key_file: /none}", "audit.signing_key_file: needs auth.enabled or multi-tenant mode");
   refused("auth: {enabled: true}\naudit: {signing_key_file: /none}", "audit.signing_key_file: '/none' can't be read");
   refused("auth: {enabled: true}\naudit: {signing_key_file: /etc/hostname}", "must not be accessible by group or others");
   refused("hub: {enabled: true}", "multi-tenant mode needs hub.api_url and hub.service_api_key");

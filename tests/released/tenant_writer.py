@@ -42,6 +42,9 @@ class TenantWriter:
         self.collections["named"]["points"].update(points)
 
     def set_payload(self, collection, key, payload):
+        """Sends the text along, because releases differ in what becomes of one that an update leaves out."""
+        before = self.collections[collection]["points"][key].get("payload") or {}
+        payload = payload | {name: before[name] for name in before.keys() & {"content"}}
         self.client.ok("PUT", f"/collections/{collection}/vectors/{key}", {"payload": payload})
         self.collections[collection]["points"][key]["payload"] = payload
 

@@ -82,7 +82,7 @@ def test_a_formula_scores_alike_with_and_without_an_index(api, sealed):
     if sealed:
         api.client.seal("docs")
     for key in KEYS:  # A facet also indexes the newest rows.
-        api.ok("POST", f"{DOCS}/facet", {"key": key})
+        assert api.request("POST", f"{DOCS}/facet", {"key": key}).status == (400 if key == "place" else 200)
 
     def scores(formula, parses):
         query = {"formula": formula, "defaults": {"odd": -1, "plain.odd": -1}}

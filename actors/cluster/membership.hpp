@@ -13,6 +13,7 @@
 #include "cluster/control/group_member.hpp"
 #include "cluster/control/join_protocol.hpp"
 #include "cluster/control/member_book.hpp"
+#include "cluster/control/tenant_move.hpp"
 #include "storage/log/fwd.hpp"
 
 namespace waggle {

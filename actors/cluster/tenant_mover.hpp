@@ -2,6 +2,7 @@
 // The I/O of tenant moves (move_protocol.hpp): operators' commands, and the protocol's effects. Owned by `cluster_controller`; any worker.
 #include "actors/cluster/move_witness.hpp"
 #include "actors/cluster/placer.hpp"
+#include "cluster/control/effects.hpp"
 
 namespace waggle {
 

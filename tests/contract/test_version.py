@@ -30,4 +30,4 @@ def test_the_chart_and_the_sdks_have_it():
 
 def test_it_is_the_changelogs_latest_release():
     changelog = (REPOSITORY / "CHANGELOG.md").read_text()
-    assert re.findall(r"^## (\S+) - \d{4}-\d\d-\d\d$", changelog, re.MULTILINE)[0] == VERSION
+    assert re.findall(r"^## (\S+) - (?:\d{4}-\d\d-\d\d|unreleased)$", changelog, re.MULTILINE)[0] == VERSION

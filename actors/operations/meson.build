@@ -15,7 +15,7 @@ operations_lib = static_library('waggle_operations',
   custom_target(kwargs: async_unit, output: 'reads.unity.cpp', input: [
     'admission.cpp', 'archived_snapshots.cpp', 'collections.cpp', 'lost_vectors.cpp', 'notes.cpp', 'queries.cpp']),
   custom_target(kwargs: async_unit, output: 'searches.unity.cpp', input: [
-    'execution.cpp', 'multi_search.cpp', 'search_planner.cpp', 'searches.cpp']),
+    'execution.cpp', 'multi_search.cpp', 'search_planner.cpp', 'searches.cpp', 'text_similarity.cpp']),
   custom_target(kwargs: async_unit, output: 'writes.unity.cpp', input: [
     'chunked_texts.cpp', 'default_provider.cpp', 'growth.cpp', 'match_queue.cpp', 'point_reads.cpp', 'text_write.cpp', 'transfer.cpp',
     'uuid_ids.cpp', 'vector_declarations.cpp', 'vector_source.cpp', 'write_support.cpp']),

@@ -31,7 +31,7 @@ constinit const rest::route_group<handler_context> data_routes = {
      R"({"collection":"docs","updates":[{"id":"v1","payload":{"kind":"e"}}]})"},
     {"POST", "/vectorizer/batch_delete", needs::erase, "batch_delete", batch_delete, "Delete many points",
      R"({"collection":"docs","ids":["v1","v2"]})"},
-    {"POST", "/vectorizer/embed", needs::read, "embed_text", embed_text, "Embed a text", R"({"text":"waggle dance"})"},
+    {"POST", "/vectorizer/embed", needs::read, "embed_text", embed_text, "Embed a text", R"({"text":"waggle dance","model":"bm25"})"},
     {"POST", "/vectorizer/collections/{name}/search", needs::read, "search", search, "Search by vector or by text",
      R"({"vector":[0.1,0.2,0.3,0.4],"limit":3})"},
     {"POST", "/vectorizer/collections/{name}/search/text", needs::read, "search_semantic", search_text, "Search by text",

@@ -3,13 +3,13 @@
 #include <optional>
 #include <vector>
 
+#include "actors/operations/text_similarity.hpp"
 #include "net/rest/data_request.hpp"
 #include "net/rest/item_report.hpp"
 #include "net/rest/route_caller.hpp"
 #include "net/vectorizer/handlers.hpp"
 #include "net/vectorizer/hits.hpp"
 #include "net/vectorizer/search_bodies.hpp"
-#include "net/vectorizer/text_similarity.hpp"
 
 namespace waggle::vectorizer {
 namespace {
@@ -77,7 +77,7 @@ answer search_points(handler_context& c, search_form form) {
   }
   const auto request = decode_search(c, body->root(), form);
   if (!request) co_return request.error();
-  const auto hashed = co_await search_hashed_texts(c, c.scope.path_value(0), *request);
+  const auto hashed = co_await ops::search_hashed_texts(c, c.scope.path_value(0), *request);
   if (!hashed) co_return hashed.error();
   const ops::encoder<ops::search_result> encode = [&](const ops::search_result& found) {
     return write_point_search(c.scope, *hashed ? **hashed : found.points, found.config(), *request, watch);
@@ -95,8 +95,8 @@ answer search_texts(handler_context& c, search_form form) {
   if (!name) co_return name.error();
   const auto request = decode_search(c, body->root(), form);
   if (!request) co_return request.error();
-  auto searching =
-      form == &search_reader::semantic ? search_similar_texts(c, *name, *request) : ops::search(c, *name, *request);
+  auto searching = form == &search_reader::semantic ? ops::search_similar_texts(c, *name, *request)
+                                                    : ops::search(c, *name, *request);
   auto found = co_await std::move(searching);
   if (!found) co_return found.error();
   ops::collection_hits texts;
@@ -135,7 +135,7 @@ answer batch_search(handler_context& c) {
   for (std::size_t i = 0; i < hashed.size(); ++i) {
     const auto& query = (*batch)[i];
     if (!query) continue;
-    auto texts = co_await search_hashed_texts(c, *name, *query);
+    auto texts = co_await ops::search_hashed_texts(c, *name, *query);
     if (!texts) co_return texts.error();
     hashed[i] = std::move(*texts);
   }

@@ -157,7 +157,8 @@ def search(sdk):
         assert (hit["id"], hit["score"]) == ("named", pytest.approx(score))
 
     assert ids_of(sdk.ok("search_text", collection="notes", query="dancing bees")) == ["dance"]
-    assert ids_of(sdk.ok("search_hybrid", collection="notes", query="hive7", filter=where("lang", "en"))) == ["dance"]
+    english = sdk.ok("search_hybrid", collection="notes", query="hive7 bees", filter=where("lang", "en"))
+    assert ids_of(english) == ["dance"]
     hybrid = {"vector": [1, 0], "query_sparse": words, "sparse_using": "key_words", "dense_k": 1}
     assert set(ids_of(sdk.ok("search_hybrid", collection=NAME, **hybrid))) == {".", "named"}
 

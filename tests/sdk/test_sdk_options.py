@@ -57,6 +57,7 @@ def samples(running):
     }
     made["TextAnalysis"]["fields"] = made["CollectionConfig"]["text_analysis"]["fields"] = {"key": 3}
     made["CollectionConfig"]["named_vectors"] = {"key": {"dimension": 3}}
+    del made["CollectionConfig"]["quantization"]["enabled"]  # Vectorizer's spelling of the type `none`
     return made
 
 

@@ -244,7 +244,7 @@ def test_no_field_is_dropped(collection):
         "b": {"content": TEXTS[1], "source_content": "y", "title": "B", "page": 2},
     }
     assert len(result["notes"]) == 4 and "'source_content'" in result["notes"][0]
-    assert "embedding_provider" in result["notes"][1]
+    assert "embedding model" in result["notes"][1]
 
 
 def test_python_objects_in_a_dataframe(collection):

@@ -32,11 +32,13 @@ def test_every_route_answers_a_caller_alike_below_the_prefix(start_world):
         world.client(world.hub.key(birch, "ADMIN", functions=["health"])),
     ]
     statuses = set()
-    for (method, template), operation in operations(acme).items():
+    routes = operations(acme)
+    for (method, template), operation in routes.items():
         if template.startswith(("/vectorizer/", "/mcp")):
             continue
         path = re.sub(r"\{\w+\}", "docs", template)
-        body = operation.get("requestBody", {}).get("content", {}).get("application/json", {}).get("example")
+        narrower = routes.get((method, "/vectorizer" + template), operation)
+        body = narrower.get("requestBody", {}).get("content", {}).get("application/json", {}).get("example")
         for caller in callers:
             native, below = (caller.request(method, prefix + path, body) for prefix in ("", "/vectorizer"))
             assert (below.status, below.code) == (native.status, native.code), (method, path)

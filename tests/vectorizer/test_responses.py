@@ -121,7 +121,7 @@ def test_context_filters_filter(client):
         assert (set(ids(found)), found["context_filters"]) == (expected, context)
         assert set(ids(client.ok("POST", f"{NOTES}/search/text", {**request, "filter": context}))) == expected
     request["context_filters"] = {"kind": "x"}
-    assert len(client.ok("POST", "/contextual_search", request)["results"]) == 3  # the native route only ranks
+    assert sorted(ids(client.ok("POST", "/contextual_search", request))) == ["ants", "bees"]
     request["filter"] = {"must_not": [{"has_id": ["bees"]}]}
     assert ids(client.ok("POST", "/vectorizer/contextual_search", request)) == ["ants"]
 
@@ -146,19 +146,20 @@ def test_without_a_model_the_semantic_threshold_is_a_share_of_the_best_score(cli
 
 
 def test_bad_requests_name_their_field(client):
-    one = {"collection": "notes", "query": "honey"}
+    text = {"query": "honey"}
+    one = {"collection": "notes", **text}
     for path, body, field in (
         ("collections/notes/search", {}, "vector"),
         ("collections/notes/search", {"query": "honey", "vector": [1]}, "query"),
-        ("collections/notes/search/text", {**one, "filter": "kind"}, "filter"),
-        ("collections/notes/search/text", {**one, "filter": {"kind": {"near": 1}}}, "filter"),
-        ("collections/notes/search/text", {**one, "offset": 5}, "offset"),
-        ("collections/notes/hybrid_search", {**one, "alpha": 2}, "alpha"),
-        ("collections/notes/hybrid_search", {**one, "algorithm": "best"}, "algorithm"),
+        ("collections/notes/search/text", {**text, "filter": "kind"}, "filter"),
+        ("collections/notes/search/text", {**text, "filter": {"kind": {"near": 1}}}, "filter"),
+        ("collections/notes/search/text", {**text, "offset": 5}, "offset"),
+        ("collections/notes/hybrid_search", {**text, "alpha": 2}, "alpha"),
+        ("collections/notes/hybrid_search", {**text, "algorithm": "best"}, "algorithm"),
         ("batch_search", {"queries": ["honey"]}, "collection"),
-        ("batch_search", {**one, "queries": ["honey", {}]}, "queries"),
-        ("batch_search", {**one, "queries": ["honey"] * 101}, "queries"),
-        ("batch_search", {**one, "queries": [one], "filter": {"kind": "x"}}, "filter"),
+        ("batch_search", {"collection": "notes", "queries": ["honey", {}]}, "queries"),
+        ("batch_search", {"collection": "notes", "queries": ["honey"] * 101}, "queries"),
+        ("batch_search", {"collection": "notes", "queries": [text], "filter": {"kind": "x"}}, "filter"),
         ("semantic_search", {**one, "cross_encoder_reranking": True}, "cross_encoder_reranking"),
         ("contextual_search", {**one, "context_filters": ["x"]}, "context_filters"),
         ("multi_collection_search", {"query": "honey", "collections": [1]}, "collections"),

@@ -69,6 +69,12 @@ reply<std::vector<float>> rerank_scores(context& c, const rerank_options& option
   co_return co_await c.db.rerank(c.scope, *reranker, options.query, *texts);
 }
 
+failure with_keyword_advice(failure why) {
+  if (why.code == ec::unsupported_provider || why.code == ec::unsupported_model)
+    why.message += R"(. A query with "mode": "keyword" needs no model)";
+  return why;
+}
+
 reply<void> execute_in_stages(context& c, const collection_reader& reader, query_request& plan,
                               const result_sink& sink) {
   if (may_have_marked_hashes(reader.record()))
@@ -82,7 +88,7 @@ reply<void> execute_in_stages(context& c, const collection_reader& reader, query
     }
     auto embedding = embed_one(c, reader.record(), step->text);
     auto values = co_await std::move(embedding);
-    if (!values) co_return values.error();
+    if (!values) co_return with_keyword_advice(values.error());
     auto& vector = step->positive.emplace_back().vector;
     vector.layout = step->target.space.layout;
     vector.values = std::move(*values);

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <set>
 
+#include "actors/operations/default_provider.hpp"
 #include "actors/operations/document_rewrites.hpp"
 #include "actors/operations/marked_hashes.hpp"
 #include "actors/operations/uuid_ids.hpp"
@@ -123,6 +124,14 @@ std::optional<std::size_t> given_dimension(const point_upsert& change) {
   return std::nullopt;
 }
 
+/// Texts that get no model need no dimension, except on the compatibility routes: Vectorizer's SDKs reject 0.
+std::optional<std::size_t> dimension_to_create(const context& c, const point_upsert& change) {
+  if (const auto given = given_dimension(change); given || !change.needs_collection) return given;
+  const auto provider = default_provider(c);
+  if (provider != no_provider || c.db.providers().is_remote(provider)) return std::nullopt;
+  return 0;
+}
+
 bool has_client_vector(const upsert_item& item) {
   const auto* p = std::get_if<point>(&item);
   return p != nullptr && !p->vector.empty();
@@ -211,12 +220,13 @@ reply<void> admit_native_items(write_run& run, point_upsert& change) {
   const auto points = all_points(change);
   if (points.empty() && !change.needs_collection) co_return result<void>();
   if (!run.reader && change.creates_collection && !points.empty()) {
-    creation_check check;
-    if (mode != failure_mode::per_item)
-      check = [mode, &change](const collection_config& config) { return fit_items(mode, change, &config); };
+    creation_check check = [mode, &change](const collection_config& config) -> result<void> {
+      if (config.dimension == 0 && given_dimension(change)) return failure(ec::invalid_dimension);
+      return mode == failure_mode::per_item ? result<void>() : fit_items(mode, change, &config);
+    };
     std::vector<const point*> coming(points.begin(), points.end());
-    auto opened =
-        co_await open_or_create(run.c, run.name, std::move(coming), given_dimension(change), std::move(check));
+    auto opened = co_await open_or_create(run.c, run.name, std::move(coming), dimension_to_create(run.c, change),
+                                          std::move(check));
     if (!opened) co_return opened.error();
     run.reader = std::move(opened->reader);
     if (const auto& made = run.config(); opened->created)

@@ -31,7 +31,7 @@ result<collection_config> default_config(const context& c, const std::string& na
   config.embedding_provider = default_provider(c, own_dimension);
   const auto of_provider = c.db.providers().dimension(config.embedding_provider, defaults.dimension);
   const std::size_t dimension = own_dimension.value_or(of_provider ? *of_provider : defaults.dimension);
-  if (dimension < 1 || dimension > limits::dimension_max) return failure(ec::invalid_dimension);
+  if (dimension > limits::dimension_max) return failure(ec::invalid_dimension);
   config.dimension = static_cast<std::uint32_t>(dimension);
   config.measure = rest::parse_metric(defaults.metric).value_or(metric::cosine);
   config.hnsw = {defaults.hnsw_m, defaults.hnsw_ef_construction, defaults.hnsw_ef_search};

@@ -1,6 +1,7 @@
 """A text gets the node's model or no vector. Word hashes are stored only for whoever names them."""
 
 import json
+import pathlib
 
 import pytest
 
@@ -45,11 +46,30 @@ def test_a_first_text_gets_the_model_or_no_vector_and_the_response_says_which(no
     for client, dimension, provider, vector in cases:
         assert client.ok("GET", "/stats")["default_provider"] == provider
         for path, body in TEXT_WRITES.items():
-            assert client.ok("POST", path, body)["created_collection"] == chosen("notes", dimension, provider), path
+            expected = chosen("notes", 0 if provider == "none" and path.endswith("/points") else dimension, provider)
+            assert client.ok("POST", path, body)["created_collection"] == expected, path
             assert "created_collection" not in client.ok("POST", path, body), path
             assert client.ok("GET", "/collections/notes/vectors/a")["vector"] == vector, path
             assert ids(client.ok("POST", "/collections/notes/query", {"text": "honey"})) == ["a"], path
             client.ok("DELETE", "/collections/notes")
+
+
+def test_a_collection_of_texts_alone_shows_no_vector(plain):
+    path = "/collections/notes/points"
+    assert plain.post(path, {"points": [{"vector": []}]}).status == 400
+    plain.ok("POST", path, TEXT_WRITES[path])
+    assert plain.ok("GET", "/collections/notes")["vector_source"] == "none"
+    stored = plain.ok("GET", "/collections/notes/vectors/a")
+    assert stored["vector"] == stored["data"] == []
+
+
+def test_a_query_without_its_model_is_told_to_search_by_words(node):
+    node.client().ok("POST", "/insert", TEXT_WRITES["/insert"])
+    pathlib.Path(node.settings["embedding.providers_file"]).write_text("[]")
+    node.restart()
+    refused = node.client().post("/collections/notes/query", {"text": "honey"})
+    assert refused.code == "UNSUPPORTED_PROVIDER" and '"mode": "keyword"' in refused.json()["message"]
+    assert ids(node.client().ok("POST", "/collections/notes/query", {"text": "honey", "mode": "keyword"})) == ["a"]
 
 
 def test_short_notes_are_not_billed_for_vectors(plain):

@@ -63,7 +63,7 @@ def test_texts_get_no_vectors_on_a_node_without_a_model(make_node, tmp_path, nam
     files.write(name, content)
     said = files.run(name.partition("/")[0])
     assert "the collection has no model" in said and "embeds the text" not in said
-    assert list(map(len, files.vectors().values())) in ([0], [0, 0])
+    assert source_of(files) == ("none", 0)
 
 
 @pytest.mark.parametrize("name, content, hit", [("r.jsonl", TEXTS, "b"), ("notes/b.md", "Bees dance.", "notes/b.md")])

@@ -123,6 +123,8 @@ def test_documents_stand_wherever_vectors_do(docs):
         ("", document("a"), 400, "sparse"),
         ("other", document("a"), 400, "other"),
         ("words", {"text": "a", "model": "unknown"}, 400, "Qdrant/bm25"),
+        ("", {"text": "a"}, 400, "model"),
+        ("words", {"text": "a"}, 400, "model"),
         ("words", {"image": "a", "model": "bm25"}, 501, "image"),
         ("words", {"text": "a", "model": "bm25", "options": [1]}, 400, "options"),
         ("words", document(7), 400, "text"),

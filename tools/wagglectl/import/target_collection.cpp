@@ -170,13 +170,15 @@ outcome<collection_facts> target_collection::declare(const new_collection& wante
   return facts_of(*made);
 }
 
-std::string target_collection::default_model() {
+std::string target_collection::default_provider() {
   const auto stats = api_.get("/stats");
-  if (!stats || !(*stats)["providers"].is_array()) return {};
-  for (const auto element : (*stats)["providers"].as_array())
-    if (const json_value provider(element); provider["default"].is_bool() && provider["default"].as_bool())
-      if (const auto name = text_of(provider["name"]); name != "bm25") return std::string(name);
-  return {};
+  return stats ? std::string(text_of((*stats)["default_provider"])) : std::string();
+}
+
+std::string target_collection::default_model() {
+  auto name = default_provider();
+  if (name == "bm25" || name == no_provider) name.clear();
+  return name;
 }
 
 outcome<collection_facts> target_collection::create_as_exported(const new_collection& wanted,
@@ -194,9 +196,12 @@ outcome<collection_facts> target_collection::create(const new_collection& wanted
                                                     const std::optional<exported_collection>& exported,
                                                     std::vector<std::string>& notes) {
   if (exported && wanted.embedding_provider.empty()) return create_as_exported(wanted, *exported, notes);
+  auto provider = wanted.embedding_provider;
   // Beside a dimension, the node chooses no model by itself.
-  const auto provider =
-      wanted.embeds_missing && wanted.embedding_provider.empty() ? default_model() : wanted.embedding_provider;
+  if (provider.empty() && wanted.embeds_missing) provider = default_model();
+  // Unless it is named, `none` leaves room for vectors of the default dimension.
+  const bool has_only_texts = wanted.dimension == 0 && wanted.named_vectors.empty();
+  if (provider.empty() && has_only_texts && default_provider() == no_provider) provider = no_provider;
   auto made = declare(wanted, exported, provider);
   if (made || !wanted.guesses_text_fields || !is_refusal(made.error())) return made;
   new_collection without_fields = wanted;

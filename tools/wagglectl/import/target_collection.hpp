@@ -77,6 +77,8 @@ class target_collection {
   id_overlap compare_batch(const std::vector<import_record>& records, bool by_direction);
 
  private:
+  /// "" if the node does not tell.
+  std::string default_provider();
   outcome<collection_facts> declare(const new_collection& wanted, const std::optional<exported_collection>& exported,
                                     std::string_view provider);
   outcome<collection_facts> create_as_exported(const new_collection& wanted, const exported_collection& exported,

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <mutex>
 
+#include "actors/identity/key_scopes.hpp"
 #include "base/crypto.hpp"
 #include "base/log.hpp"
 #include "base/text_out.hpp"
@@ -64,6 +65,7 @@ void identity_book::take_key(const record_change& change) {
   }
   // No release has made a key without a tenant under local trust, so this one is from before the switch.
   if (policy_.local_trust && fresh->record.scope == account_scope::unconfirmed) fresh->record.scope = account_scope::tenant;
+  cover_scopes(fresh->record.grant);  // Until release 0.3.0, a scope could exceed its key.
   fresh->id = change.key;
   fresh->version = change.version;
   fresh->who = principal_of(change.key, fresh->record);
@@ -121,16 +123,11 @@ std::optional<tenant_id> identity_book::home_of(const std::optional<tenant_id>& 
 principal_ptr identity_book::principal_of(const std::string& id, const key_record& record) const {
   auto who = std::make_shared<principal>();
   who->kind = principal_kind::local_key;
-  auto words = record.grant.permissions;
-  const bool for_agents = rights_of_words(words).permissions.only(permission::mcp);  // outside of /mcp it has nothing
   if (record.grant.scopes) {
     who->scopes.emplace();
-    for (const auto& scope : *record.grant.scopes) {
-      who->scopes->push_back({scope.collection, rights_of_words(scope.permissions)});
-      if (!for_agents) words.insert(words.end(), scope.permissions.begin(), scope.permissions.end());
-    }
+    for (const auto& scope : *record.grant.scopes) who->scopes->push_back({scope.collection, rights_of_words(scope.permissions)});
   }
-  who->may = rights_of_words(words);
+  who->may = rights_of_words(record.grant.permissions);
   who->may.operator_scope = operates(record.tenant, record.scope);
   if (record.grant.functions) who->may.functions = function_list(*record.grant.functions);
   who->tenant = home_of(record.tenant);

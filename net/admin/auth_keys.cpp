@@ -2,8 +2,10 @@
 #include <algorithm>
 
 #include "base/clock.hpp"
+#include "base/nearest_name.hpp"
 #include "net/admin/auth_wire.hpp"
 #include "net/admin/handlers.hpp"
+#include "net/rest/route_caller.hpp"
 
 namespace waggle::rest {
 namespace {
@@ -15,6 +17,20 @@ http_response key_answer(const live_key& key) {
   write_key(w, key, now_s());
   return json_response(std::move(out));
 }
+
+/// Each name or group that the body lists must cover a function of a route or an MCP tool.
+void check_function_names(const identity_context& c, decoder& d, const wanted_grant& grant) {
+  if (d.failed() || !grant.functions || d.root()["allowed_functions"].missing()) return;
+  auto known = c.tool_functions();
+  for (const auto& one : c.routes.table().all()) known.push_back(one.function);
+  for (const auto& name : *grant.functions) {
+    const function_list named({name});
+    if (std::ranges::any_of(known, [&named](std::string_view function) { return named.allows(function); })) continue;
+    const std::string nearest(nearest_name(name, known));
+    const auto hint = nearest.empty() ? "see x-waggle-function in /openapi.json" : "did you mean '" + nearest + "'?";
+    return d.refuse("allowed_functions", "'" + name + "' is not a function of this node; " + hint);
+  }
+}
 }  // namespace
 
 answer auth_create_key(identity_context& c) {
@@ -23,6 +39,7 @@ answer auth_create_key(identity_context& c) {
   if (!body) co_return body.error();
   decoder d(body->root());
   auto wanted = read_key_request(d);
+  check_function_names(c, d, wanted.grant);
   if (d.failed()) co_return d.fault();
   const auto made = co_await c.identity->keys().create(*c.who, std::move(wanted));
   if (!made) co_return made.error();
@@ -31,6 +48,7 @@ answer auth_create_key(identity_context& c) {
   json_writer w(out);
   w.begin_object().member("api_key", made->text).member("id", made->key->id).member("name", record.name);
   write_grant(w, record.grant);
+  write_key_limits(w, record.own_limits);
   if (record.tenant) w.member("tenant_id", to_string(*record.tenant));
   write_seconds(w, "expires_at", record.expires_at);
   w.member("warning", "Keep this key: it is shown once and stored nowhere").end_object();
@@ -80,6 +98,7 @@ answer auth_change_key(identity_context& c) {
   if (!body) co_return body.error();
   decoder d(body->root());
   auto wanted = read_grant(d, (*key)->record.grant);
+  check_function_names(c, d, wanted);
   if (d.failed()) co_return d.fault();
   const auto changed = co_await c.identity->keys().change(*c.who, c.scope.path_value(0), std::move(wanted));
   if (!changed) co_return changed.error();

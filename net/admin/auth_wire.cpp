@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/identity/key_scopes.hpp"
 #include "base/limits.hpp"
 #include "net/admin/usage_shapes.hpp"
 #include "net/http/types.hpp"
@@ -44,8 +45,15 @@ std::string_view role_named(std::string_view word) {
 }
 
 std::vector<std::string> read_roles(decoder& d, const json_value& list) {
-  auto words = read_words(d, list, "roles", [](std::string_view word) { return !role_named(word).empty(); });
-  for (auto& word : words) word = role_named(word);
+  auto words = read_words(d, list, "roles", [](std::string_view) { return true; });
+  for (auto& word : words) {
+    if (role_named(word).empty()) {
+      std::string known;
+      for (const auto role : role_names()) known.append(known.empty() ? "" : ", ").append(role);
+      d.refuse("roles", "'" + word + "' is not a role; the roles are " + known);
+    }
+    word = role_named(word);
+  }
   return words;
 }
 
@@ -84,7 +92,8 @@ failure no_local_identity() {
   return failure(ec::route_not_found, "This route needs auth.enabled");
 }
 
-wanted_grant read_grant(decoder& d, wanted_grant grant) {
+namespace {
+wanted_grant read_grant_members(decoder& d, wanted_grant grant) {
   const json_value root = d.root();
   if (const auto list = root["permissions"]; !list.missing())
     grant.permissions = read_words(d, list, "permissions", is_local_permission);
@@ -98,6 +107,14 @@ wanted_grant read_grant(decoder& d, wanted_grant grant) {
     grant.scopes = read_scopes(d, list);
   return grant;
 }
+}  // namespace
+
+wanted_grant read_grant(decoder& d, wanted_grant grant) {
+  grant = read_grant_members(d, std::move(grant));
+  if (!d.root()["scopes"].present()) narrow_scopes(grant);
+  if (const auto fits = check_scopes(grant); !fits) d.refuse(fits.error());
+  return grant;
+}
 
 key_request read_key_request(decoder& d) {
   key_request wanted;
@@ -106,7 +123,9 @@ key_request read_key_request(decoder& d) {
     d.refuse("name", "must have 1 to 128 bytes");
   wanted.kind = d.optional_text({"kind"}).value_or("api");
   if (wanted.kind != "api" && wanted.kind != "mcp") d.refuse("kind", "must be api or mcp");
-  wanted.grant = read_grant(d, {{wanted.kind == "mcp" ? "MCP" : "read"}, std::nullopt, std::nullopt});
+  wanted.grant = read_grant_members(d, {{wanted.kind == "mcp" ? "MCP" : "read"}, std::nullopt, std::nullopt});
+  if (d.root()["permissions"].missing()) cover_scopes(wanted.grant);
+  if (const auto fits = check_scopes(wanted.grant); !fits) d.refuse(fits.error());
   if (wanted.kind == "mcp" && wanted.grant.permissions != std::vector<std::string>{"MCP"})
     d.refuse("permissions", "must be exactly MCP for a key of kind mcp");
   wanted.expires_in_s = static_cast<std::int64_t>(
@@ -127,7 +146,7 @@ user_request read_user_request(decoder& d) {
   user_request wanted;
   wanted.username = d.text({"username"});
   wanted.password = d.text({"password"});
-  wanted.roles = d.root()["roles"].missing() ? std::vector<std::string>{"User"} : read_roles(d, d.root()["roles"]);
+  wanted.roles = d.root()["roles"].missing() ? std::vector<std::string>{"ReadOnly"} : read_roles(d, d.root()["roles"]);
   wanted.tenant = read_tenant(d);
   wanted.as_operator = d.boolean({"operator"}, false);
   return wanted;
@@ -161,6 +180,13 @@ void write_grant(json_writer& w, const wanted_grant& grant) {
     w.key("allowed_functions").null();
 }
 
+void write_key_limits(json_writer& w, const rate_limits& limits) {
+  w.key("rate_limits").begin_object();
+  if (limits.per_minute > 0) w.member("requests_per_minute", limits.per_minute);
+  if (limits.per_hour > 0) w.member("requests_per_hour", limits.per_hour);
+  w.end_object();
+}
+
 void write_seconds(json_writer& w, std::string_view name, std::int64_t unix_s) {
   if (unix_s > 0)
     w.member(name, unix_s);
@@ -176,6 +202,7 @@ void write_key(json_writer& w, const live_key& key, std::int64_t now_unix_s) {
   write_tenant_id(w, record.tenant);
   w.member("operator", record.scope == account_scope::node_operator);
   write_grant(w, record.grant);
+  write_key_limits(w, record.own_limits);
   w.member("created_at", record.created_at);
   write_seconds(w, "last_used", key.usage->last_used());
   write_seconds(w, "expires_at", record.expires_at);

@@ -43,6 +43,7 @@ struct identity_route_services {
   local_identity* identity;  ///< null without auth.enabled
   authenticator& door;
   const standing_book& standings;
+  std::vector<std::string_view> (*tool_functions)();  ///< of the MCP tools
 };
 using identity_context = context_with<identity_route_services>;
 extern const route_group<identity_context> identity_routes;

@@ -118,6 +118,8 @@ answer tenant_migrate(transfer_context& c) {
 }
 
 answer set_owner(transfer_context& c) {
+  if (const auto given = body_json::parse(c.http()); given && given->root()["owner_id"].missing())
+    co_return failure::validation("owner_id", "is required: PATCH transfers a collection to another tenant; change its settings with PUT /collections/{name}");
   if (!c.config.cluster.enabled) co_return failure(ec::cluster_mode_disabled);
   auto body = co_await read_body(c);
   if (!body) co_return body.error();

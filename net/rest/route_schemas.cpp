@@ -65,7 +65,7 @@ constexpr named_schema named[] = {
     // identity
     {"Session", "{access_token: string, token_type: string, expires_in: integer, user: {user_id: string, username: string, roles: [string]}}"},
     {"Key", "{id: string, name: string, kind: string, user_id: string, tenant_id: string | null, permissions: [string], scopes: any, allowed_functions: [string] | null, created_at: integer,"
-     " last_used: integer | null, expires_at: integer | null, active: boolean, usage_count: integer, usage_24h: integer, rotation_status: string, operator: boolean}"},
+     " last_used: integer | null, expires_at: integer | null, active: boolean, usage_count: integer, usage_24h: integer, rotation_status: string, operator: boolean, rate_limits: {requests_per_minute?: integer, requests_per_hour?: integer}}"},
     {"User", "{user_id: string, username: string, roles: [string], tenant_id: string | null, created_at: integer, operator: boolean}"},
     {"AuditEntry", "{at: string, actor: {kind: string, id: string, key_prefix: string}, action: string, event: string, function: string, status: integer, result: string, correlation_id: string}"},
     {"Backup", "{id: string, user_id: string, name: string, description: string | null, created_at: string, collections: [string], vector_count: integer, size_bytes: integer, size: integer,"
@@ -242,7 +242,7 @@ constexpr route_schema schemas[] = {
     {"POST /auth/refresh", "Session", "", ""},
     {"POST /auth/introspect", "{active: boolean, scope?: string, sub?: string, exp?: integer, username?: string}", "{token: string}", ""},
     {"POST /auth/validate-password", "{valid: boolean, errors: [string], strength: integer, strength_label: string}", "{password: string, username?: string}", ""},
-    {"POST /auth/keys", "{api_key: string, id: string, name: string, permissions: [string], scopes: any, allowed_functions: [string] | null, expires_at: integer | null, warning: string, tenant_id?: string}",
+    {"POST /auth/keys", "{api_key: string, id: string, name: string, permissions: [string], scopes: any, allowed_functions: [string] | null, expires_at: integer | null, warning: string, tenant_id?: string, rate_limits: {requests_per_minute?: integer, requests_per_hour?: integer}}",
      "{name: string, permissions?: [string], allowed_functions?: [string], scopes?: [{collection: string, permissions?: [string]}], expires_in?: integer, tenant_id?: string, operator?: boolean, kind?: string,"
      " rate_limits?: {requests_per_minute|per_minute?: integer, requests_per_hour|per_hour?: integer}}", ""},
     {"GET /auth/keys", "{keys: [Key]}", "", ""},

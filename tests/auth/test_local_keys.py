@@ -75,8 +75,8 @@ def test_a_key_for_some_collections(world):
     for name in ("docs", "more", "secret"):
         root.ok("POST", "/collections", {"name": name, "dimension": 2})
         root.ok("POST", f"/collections/{name}/points", {"points": [{"id": "a", "vector": [1, 0], "payload": {"content": "bee"}}]})
-    client = world.key_client(permissions=["read"], scopes=[{"collection": "docs", "permissions": ["read", "write"]},
-                                                            {"collection": "more", "permissions": ["read"]}])
+    client = world.key_client(scopes=[{"collection": "docs", "permissions": ["read", "write"]},
+                                      {"collection": "more", "permissions": ["read"]}])
     assert [c["name"] for c in client.ok("GET", "/collections")["collections"]] == ["docs", "more"]
     assert client.ok("GET", "/stats")["total_collections"] == 2
     assert client.post("/collections/docs/points", {"points": [{"id": "b", "vector": [0, 1]}]}).status == 200
@@ -103,7 +103,7 @@ def test_a_key_for_some_collections(world):
     wanted = {"name": "n", "permissions": ["read"]}
     assert maker.post("/auth/keys", wanted).code == "FORBIDDEN"
     assert maker.post("/auth/keys", {**wanted, "scopes": [{"collection": "more"}]}).code == "FORBIDDEN"
-    assert maker.post("/auth/keys", {**wanted, "scopes": [{"collection": "docs", "permissions": ["write"]}]}).code == "FORBIDDEN"
+    assert maker.post("/auth/keys", {"name": "n", "scopes": [{"collection": "docs", "permissions": ["write"]}]}).code == "FORBIDDEN"
     assert maker.post("/auth/keys", {**wanted, "scopes": [{"collection": "docs"}]}).status == 200
     # Nor does it know of keys for others, whose scopes would name them.
     wide = world.key(permissions=["read"])

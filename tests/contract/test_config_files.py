@@ -116,3 +116,12 @@ def test_vectorizers_switch_turns_mcp_off(file_node):
 @pytest.mark.parametrize("setting", [b"zone=x\xff", b"zone=a b", b"zone=" + b"a" * 64, b"node_id=\xff"])
 def test_what_would_spoil_the_member_record(check, setting):
     assert f"cluster.{setting.split(b'=')[0].decode()}" in check("", "--set", b"cluster." + setting, code=78)
+
+
+def test_the_default_file_may_end_in_yaml(check, tmp_path):
+    write(tmp_path / "config.yaml", "auth: {enabled: true}")
+    assert "config.yaml: would be ignored" in check("", code=78)
+    assert "auth.enabled: false" in check("", "--config", "config.yml")
+    (tmp_path / "config.yml").unlink()
+    shown = subprocess.check_output([built("tools/waggled/waggled"), "--check-config"], cwd=tmp_path, text=True)
+    assert "auth.enabled: true" in shown

@@ -55,6 +55,7 @@ def test_a_keys_life(world, ctl):
 def test_as_text(world, ctl):
     code, said = ctl("create", "ci", "--tenant", world.users["acme"], text=True)
     assert code == 0 and "hh_" in said and "shown once" in said
+    assert "READ_ONLY" in ctl("create", "ci", "--tenant", world.users["acme"], "--dry-run", text=True)[1]
     code, said = ctl("list", text=True)
     assert code == 0 and "TENANT" in said and world.users["birch"] in said and world.keys["acme"]["key"] not in said
 

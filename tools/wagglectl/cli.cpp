@@ -272,7 +272,7 @@ struct command_line {
     auto* c = hub_keys_create;
     c->add_option("name", hub_key.name, "Name of the key")->required();
     c->add_option("--tenant", hub_key.tenant, "Tenant that owns the key; required unless hub.protocol is sdk")->type_name("UUID");
-    c->add_option("--permission", hub_key.permissions, "Comma-separated HiveHub permissions (default READ_WRITE)")->delimiter(',');
+    c->add_option("--permission", hub_key.permissions, "Comma-separated HiveHub permissions (default READ_ONLY)")->delimiter(',');
     c->add_option("--function", hub_key.functions, "Restrict the key to these comma-separated functions")->delimiter(',');
     c->add_option("--expires-in", hub_key.expires_in_seconds, "Lifetime of the key: seconds, or a duration such as 30d (default: never expires)")
         ->transform(as_seconds())->check(CLI::PositiveNumber);

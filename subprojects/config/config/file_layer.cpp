@@ -210,7 +210,16 @@ class file_reader {
 layer_reading read_file_layer(const config_sources& sources) {
   layer_reading out;
   file_reader reader(sources, out);
-  reader.read(readable_path(sources.file, sources), sources.file_required, {sources.file, 0, "", ""});
+  auto file = sources.file;
+  // The default file may have either extension.
+  const auto other = std::filesystem::path(file).replace_extension(".yaml").string();
+  if (std::error_code unknown; !sources.file_required && other != file && std::filesystem::exists(other, unknown)) {
+    if (std::filesystem::exists(file, unknown))
+      out.problems.push_back({other, 0, "", "would be ignored beside " + file + "; remove one of them, or name one with --config"});
+    else
+      file = other;
+  }
+  reader.read(readable_path(file, sources), sources.file_required, {file, 0, "", ""});
   return out;
 }
 

@@ -60,7 +60,6 @@ def test_merges_and_deletes_free_the_replaced_file(node, rows):
     check(client, rows | changed)
     Qdrant(client).ok("PUT", "/collections/docs/snapshots/recover", {"location": snapshot})
     check(client, rows)
-    Qdrant(client).ok("DELETE", f"/collections/docs/snapshots/{snapshot}")  # it would outlive the collection
     client.ok("DELETE", "/collections/docs")
     client.ok("DELETE", f"/collections/docs/snapshots/{snapshot}")
     Cluster.wait_until(lambda: stored_bytes(node) < RAW_BYTES / 10, 120)

@@ -142,7 +142,8 @@ def rest_request(method: str, path: str, operation: Any, size: int) -> Request:
             query[name] = parameter.get("example", min(size, 1000))
     body = operation.get("requestBody", {}).get("content", {}).get("application/json", {}).get("example")
     function = operation["x-waggle-function"]
-    if body and "search" in function and body.keys() & {"query", "vector"}:
+    takes_width = "search" in function and not path.startswith("/vectorizer/")
+    if body and takes_width and body.keys() & {"query", "vector"}:
         ef = min(size, 4096)
         refuses_aliases = re.fullmatch("/collections/[^/]+/query", path)
         width: dict[str, Any] = {"ef": ef} if refuses_aliases else {"params": {"hnsw_ef": ef}}

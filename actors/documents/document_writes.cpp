@@ -29,6 +29,20 @@ bool holds_other_content(const stored_document& stored, const std::string& hash)
   return published ? published->info.hash != hash : !stored.current.empty();
 }
 
+result<void> merge_stored_metadata(document_input& input, const stored_document& stored) {
+  if (input.metadata_patch.empty()) return {};
+  const auto published = stored.published();
+  std::string earlier = published ? published->info.metadata : "";
+  if (stored.pending) earlier = stored.pending->info.metadata;
+  json_parser parser;
+  const auto patch = parser.parse(input.metadata_patch);
+  if (!patch) return patch.error();
+  auto merged = merge_patch(earlier, *patch);
+  if (!merged) return merged.error();
+  input.info.metadata = std::move(*merged);
+  return {};
+}
+
 /// The documents of one put, on their way into the log. An attempt reads, plans and writes those that are still open.
 class document_put {
  public:
@@ -157,7 +171,11 @@ class document_put {
   result<void> draft_open() {
     versions_.clear();
     drafter_.emplace(c_, reader_->record());
-    for (std::size_t i = 0; i < open_.size(); ++i) versions_.push_back(drafter_->draft(inputs_[open_[i]], stored_[i]));
+    for (std::size_t i = 0; i < open_.size(); ++i) {
+      auto& input = inputs_[open_[i]];
+      if (auto merged = merge_stored_metadata(input, stored_[i]); !merged) return merged;
+      versions_.push_back(drafter_->draft(input, stored_[i]));
+    }
     return {};
   }
 

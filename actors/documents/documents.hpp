@@ -20,7 +20,8 @@ struct document_input {
   version_info info;  ///< without a hash, it gets the SHA-256 of the text
   text_syntax syntax = text_syntax::markdown;
   std::optional<failure> invalid;
-  bool replaces = true;  ///< else CONFLICT if its id has a point, or a version with another hash
+  std::string metadata_patch = {};  ///< unless "", its metadata is the stored one with this RFC 7396 patch
+  bool replaces = true;             ///< else CONFLICT if its id has a point, or a version with another hash
 };
 
 struct put_outcome {

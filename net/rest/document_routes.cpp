@@ -38,6 +38,12 @@ document_input read_document_input(json_members json, const std::string* path_id
     d.refuse(failure(ec::payload_too_large, "A document has at most 16 MiB of text; split it"));
   input.info = {d.optional_text({"hash"}).value_or(""), d.optional_text({"source"}).value_or(""),
                 d.payload({"metadata"}, payload_bytes_max)};
+  const auto patch = d.object({"metadata_patch"});
+  const bool has_patch = patch.is_object();
+  if (d.member({"metadata"}).missing())
+    input.metadata_patch = has_patch ? patch.to_text() : "{}";
+  else if (has_patch)
+    d.refuse("metadata_patch", "cannot be combined with `metadata`; send one of them");
   if (input.info.hash.size() > hash_bytes_max) d.refuse("hash", "must have at most 128 bytes");
   if (input.info.source.size() > document_source_bytes_max) d.refuse("source", "must have at most 4096 bytes");
   const auto syntax = d.optional_text({"syntax"}).value_or("markdown");

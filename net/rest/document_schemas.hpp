@@ -11,7 +11,8 @@ namespace waggle::rest {
 inline std::vector<named_schema> with_document_schemas(std::span<const named_schema> others) {
   std::vector<named_schema> all{
       {"NewDocument",
-       "{id?: Id, text: string, metadata?: object | null, source?: string, hash?: string, syntax?: TextSyntax}"},
+       "{id?: Id, text: string, metadata?: object | null, metadata_patch?: object, "
+       "source?: string, hash?: string, syntax?: TextSyntax}"},
       {"TextSyntax", R"("markdown" | "plain")"},
       {"DocumentPut", R"({id: string, status: "ready" | "pending" | "rejected", changed: boolean, chunks: integer, )"
                       "chunks_to_embed: integer, error?: string, code?: string, warnings?: [string]}"},

@@ -49,6 +49,15 @@ std::string id_with_hash(std::string id, const std::string& hash) {
   return id.insert(id.rfind('.'), "." + hash.substr(0, digits));
 }
 
+/// Without `metadata`, an upload replaces only the members that come from the file.
+void keep_stored_metadata(const uploaded_file& file, const std::string& title, documents::document_input& input) {
+  if (!file.metadata.empty()) return;
+  input.metadata_patch.clear();
+  json_writer w(input.metadata_patch);
+  w.begin_object().member("file_path", file.id).key("title");
+  (title.empty() ? w.null() : w.value(title)).end_object();
+}
+
 /// Puts the one document of `inputs` under an id of its own, because the name of its file is taken.
 ops::reply<std::vector<documents::put_outcome>> put_beside(file_context& c, const std::string& collection,
                                                            uploaded_file file, const std::string& title,
@@ -59,6 +68,7 @@ ops::reply<std::vector<documents::put_outcome>> put_beside(file_context& c, cons
   auto metadata = file_metadata(file, title, c.config.limits.payload_bytes_max);
   if (!metadata) co_return metadata.error();
   input.info.metadata = std::move(*metadata);
+  keep_stored_metadata(file, title, input);
   co_return co_await documents::put_documents(c, collection, inputs);
 }
 
@@ -79,6 +89,7 @@ ops::reply<stored_file> store_file(file_context& c, const std::string& collectio
   if (!input) co_return input.error();
   std::vector<documents::document_input> inputs;
   input->replaces = replaces;
+  keep_stored_metadata(file, content->title, *input);
   inputs.push_back(std::move(*input));
   auto done = co_await documents::put_documents(c, collection, inputs);
   if (done && done->front().error && done->front().error->code == ec::conflict)

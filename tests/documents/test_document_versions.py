@@ -207,6 +207,19 @@ def test_length_changes_no_result(docs, count):
     assert docs.client.request("PATCH", docs.url(ID), {"metadata": {}}).status == 404
 
 
+def test_a_put_changes_only_the_metadata_that_it_names(docs, model):
+    put_versions(docs, model, 1, 9)
+    for members, metadata in (
+        ({}, SHARED),
+        ({"metadata_patch": {"owner": None, "kind": "a"}}, {"acl": SHARED["acl"], "kind": "a"}),
+        ({"metadata": {}}, {}),
+    ):
+        docs.put(ID, prose(3, len(metadata)), **members)
+        publish(docs, model)
+        assert docs.get(ID)["metadata"] == metadata
+    assert docs.client.put(docs.url(ID), {"text": "x", "metadata": {}, "metadata_patch": {}}).status == 400
+
+
 def test_hits_do_not_show_a_documents_source(docs):
     docs.put(ID, "Bees dance.", source="/home/ann/bees.md")
     docs.wait()

@@ -76,6 +76,14 @@ def test_a_second_upload_with_other_content_keeps_the_first(docs):
     assert docs.get(second)["metadata"] == {"file_path": second}
 
 
+def test_an_upload_without_metadata_keeps_what_the_file_did_not_bring(docs):
+    put(docs, "a.md", "# Bees\n\nThey dance.", metadata='{"acl": ["ann"]}')
+    put(docs, "a.md", "Ants march.")
+    assert docs.get("a.md")["metadata"] == {"file_path": "a.md", "acl": ["ann"]}
+    put(docs, "a.md", "Ants march.", metadata="{}")
+    assert docs.get("a.md")["metadata"] == {"file_path": "a.md"}
+
+
 def test_office_and_html_files(docs, tmp_path):
     subprocess.run([extractor_python(), "-c", WRITE_OFFICE_FILES], cwd=tmp_path, check=True)
     (tmp_path / "a.html").write_bytes(b"Drones in a caf&eacute;<script>hidden()</script>")

@@ -65,6 +65,22 @@ def test_a_folder_is_kept_in_sync(files, model):
     files.docs.check_vectors()
 
 
+def test_a_changed_file_keeps_the_metadata_that_it_did_not_bring(files):
+    files.write("notes/a.md", "---\ndraft: true\nkind: a\n---\nBees dance.")
+    files.sync("notes")
+    files.docs.client.ok("PATCH", files.docs.url("notes/a.md"), {"metadata": {"acl": ["ann"]}})
+    files.write("notes/a.md", "---\nkind: b\n---\nAnts march.")
+    assert files.sync("notes") == [0, 1, 0, 0]
+    assert "1 unchanged" in files.run("notes")
+    assert files.docs.get("notes/a.md")["metadata"] == {"file_path": "notes/a.md", "kind": "b", "acl": ["ann"]}
+
+
+def test_the_limit_of_a_sync_counts_unchanged_files(files):
+    files.fill("notes", 5)
+    files.sync("notes")
+    assert files.sync("notes", "--limit", "2") == [0, 0, 2, 0]
+
+
 @pytest.mark.parametrize("gone", ["missing", "empty"])
 def test_a_folder_without_files_needs_a_confirmation(files, gone):
     files.fill("notes", 3)

@@ -93,6 +93,13 @@ outcome<void> document_client::remove(const std::string& id) {
   return {};
 }
 
+outcome<std::string> document_client::stored_text(const std::string& id) {
+  const auto answer = json_of(send("GET", "/documents/" + encode_segment(id)));
+  if (!answer && answer.error().code == exit_code::not_found) return std::string();
+  if (!answer) return answer.error();
+  return std::string(text_of((*answer)["text"]));
+}
+
 outcome<bool> document_client::is_pending(const std::string& id) {
   const auto answer = json_of(send("GET", "/documents/" + encode_segment(id) + "?with_text=false"));
   if (!answer && answer.error().code == exit_code::not_found) return false;

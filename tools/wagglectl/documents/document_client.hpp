@@ -38,6 +38,8 @@ class document_client {
   outcome<std::vector<put_answer>> put(const std::vector<std::string>& items);
   /// One that is not there is no failure.
   outcome<void> remove(const std::string& id);
+  /// "" if it is gone, or has lost chunks.
+  outcome<std::string> stored_text(const std::string& id);
   outcome<bool> is_pending(const std::string& id);
   /// After at most `wait_ms`, or as soon as no more than `until_chunks` are left.
   outcome<backlog_state> backlog(int wait_ms, std::uint64_t until_chunks);

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "base/crypto.hpp"
+#include "base/json.hpp"
 #include "base/names.hpp"
 #include "base/text_out.hpp"
 #include "tools/wagglectl/documents/front_matter.hpp"
@@ -172,6 +173,28 @@ result<document_content> document_loader::read_text(const source_file& file) con
   if (options_.encoding.empty() && (*opened)->encoding() == "Windows-1252")
     content.warnings.emplace_back("the text is not UTF-8 and was read as Windows-1252; --encoding names another");
   return content;
+}
+
+std::string document_loader::metadata_patch(const source_file& file, const document_content& content,
+                                            const std::string& earlier) const {
+  field_list gone;
+  if (extracts(file))
+    gone.emplace_back("title", "");
+  else if (content.is_markdown)
+    std::ranges::move(front_matter_fields(earlier), std::back_inserter(gone));
+  for (auto& field : gone) field.second = "null";
+  json_parser own_parser, gone_parser;
+  const auto own = own_parser.parse(content.metadata);
+  const auto removals = gone_parser.parse(metadata_of(gone, reader_options()));
+  if (!own || !removals) return content.metadata;
+  std::string patch;
+  json_writer w(patch);
+  w.begin_object();
+  for (const auto member : own->as_object()) w.member_raw(member.key, json_value(member.value).to_text());
+  for (const auto member : removals->as_object())
+    if (!(*own)[member.key].present()) w.key(member.key).null();
+  w.end_object();
+  return patch;
 }
 
 result<document_content> document_loader::load(const source_file& file, const std::string& name) {

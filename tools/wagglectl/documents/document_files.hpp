@@ -52,6 +52,10 @@ class document_loader {
   result<std::string> hash_of(const source_file& file) const;
   /// `name`: for its `file_path`.
   result<document_content> load(const source_file& file, const std::string& name);
+  /// The merge patch that gives a stored document the metadata of `content`, and takes away what the file gave it when
+  /// its text was `earlier`. Members that were set otherwise stay.
+  std::string metadata_patch(const source_file& file, const document_content& content,
+                             const std::string& earlier) const;
 
  private:
   result<document_content> read_text(const source_file& file) const;

@@ -120,7 +120,7 @@ void document_run::take_file(std::uint32_t file) {
   if (may_skip && !is_new && known->second.hash == *hash && known->second.source == source &&
       known->second.status != "failed") {
     ++counts_.unchanged;
-    if (options.resume) ++resumed_;
+    ++(options.resume ? resumed_ : taken_);
     if (known->second.status == "pending") pending_.push_back({file, *id, false});
     return;
   }
@@ -137,8 +137,15 @@ void document_run::take_file(std::uint32_t file) {
   }
   ++taken_;
   if (with_.dry_run) return count_accepted({file, *id, is_new}, true);
+  const bool may_lose_members = !is_new && content->is_markdown && known->second.hash != *hash;
+  const auto earlier = may_lose_members ? with_.node.stored_text(*id) : outcome<std::string>(std::string());
+  if (!earlier) return reject(file, earlier.error().message);
   json_writer w(batch_.emplace_back());
-  w.begin_object().member("id", *id).member("text", content->text).member_raw("metadata", content->metadata);
+  w.begin_object().member("id", *id).member("text", content->text);
+  if (is_new)
+    w.member_raw("metadata", content->metadata);
+  else
+    w.member_raw("metadata_patch", with_.loader.metadata_patch(from, *content, *earlier));
   w.member("source", source)
       .member("hash", *hash)
       .member("syntax", content->is_markdown ? "markdown" : "plain")

@@ -296,7 +296,7 @@ boost::asio::awaitable<result<http_response>> pipeline::answer_as(principal_ptr 
                                                                   route_match& match, request_outcome& outcome) {
   if (config_.qdrant.enabled)
     if (auto placed = check_qdrant_prefix(table_, request, match); !placed) co_return placed.error();
-  if (!match.found) co_return failure(match.allow.empty() ? ec::route_not_found : ec::method_not_allowed);
+  if (!match.found) co_return missing_route(request, match);
   if (auto admitted = admit(*who, *match.found); !admitted) co_return admitted.error();
   if (auto fits = check_method(*match.found, request); !fits) co_return fits.error();
   if (auto owner = acting_by_name(who, match); owner != who) outcome.who = who = std::move(owner);

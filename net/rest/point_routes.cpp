@@ -8,6 +8,8 @@
 #include "net/rest/point_writes.hpp"
 #include "net/rest/search_decoders.hpp"
 #include "net/rest/shapes.hpp"
+#include "net/rest/vectorizer_prefix.hpp"
+#include "storage/json/point_request.hpp"
 
 namespace waggle::rest {
 namespace {
@@ -61,17 +63,16 @@ std::string write_finished(call_context& scope, write_form form, const finished_
   }
 }
 
-bool is_below_vectorizer_prefix(std::string_view path) {
-  return path.find("/vectorizer/") < path.find("/collections/");
-}
-
 answer show_point(handler_context& c, const std::string& name, const std::string& id) {
   auto found = co_await ops::get_point(c, name, id);
   if (!found) co_return found.error();
   auto& shown = found->record.data;
   const auto& config = found->collection->record().config;
   const auto hashes = hashes_for_sdks(shown.vector, shown.payload, config);
-  if (!hashes.empty() && is_below_vectorizer_prefix(c.http().raw_path)) shown.vector = hashes;  // Python reads `vector`
+  if (is_below_vectorizer(c.http())) {
+    if (!hashes.empty()) shown.vector = hashes;  // Python reads `vector`
+    shown.expires_ms = 0;
+  }
   std::string out;
   json_writer w(out);
   write_vector(w, found->record, config, found->chunk_ids, hashes);
@@ -92,6 +93,18 @@ answer show_updated(handler_context& c, const std::string& name, const std::stri
   json_writer w(out);
   write_vector(w, pending, (*reader)->record().config);
   co_return json_response(std::move(out));
+}
+
+/// An update keeps the expiry, so it takes only the one that a read of the point has shown.
+ops::reply<void> check_expiry_kept(handler_context& c, const std::string& id, json_value body) {
+  decoder fields(body);
+  const auto given_ms = read_expiry(fields);
+  if (fields.failed()) co_return fields.fault();
+  const auto found = co_await ops::get_point(c, c.scope.path_value(0), id);
+  if (!found) co_return found.error();
+  if (found->record.data.expires_ms == given_ms) co_return result<void>();
+  co_return failure::validation("expires_at",
+                                "is not changed by an update; use PATCH /collections/{name}/vectors/{id}/expiry");
 }
 
 answer write_route(handler_context& c, write_form form, const std::string* collection = nullptr) {
@@ -180,6 +193,8 @@ answer update_vector(handler_context& c) {
   if (!body) co_return body.error();
   const auto id = point_id::parse(c.scope.path_value(1));
   if (!id) co_return id.error();
+  if (body->root()["expires_at"].present())
+    if (const auto kept = co_await check_expiry_kept(c, id->str(), body->root()); !kept) co_return kept.error();
   auto request = update_of(id->str(), body->root(), c.config.limits.payload_bytes_max);
   if (const auto done = co_await ops::run_write(c, c.scope.path_value(0), request); !done) co_return done.error();
   co_return co_await show_updated(c, c.scope.path_value(0), id->str());

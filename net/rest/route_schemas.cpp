@@ -41,12 +41,12 @@ constexpr named_schema named[] = {
     {"Snapshot", "{id: string, collection: string, created_at: string, size_bytes: integer, points: integer, status: string}"},
     // points
     {"Id", "string | integer"},
-    {"Vector", "{id: string, vector: [number], data: [number], payload: object | null, metadata: object | null, collection: string, version: integer, named_vectors?: object, chunk_ids?: [string]}"},
+    {"Vector", "{id: string, vector: [number], data: [number], payload: object | null, metadata: object | null, collection: string, version: integer, named_vectors?: object, chunk_ids?: [string], expires_at?: integer}"},
     {"NewVector", "{id?: Id, vector|data?: [number], embedding?: [number], payload|metadata?: object | null, sparse?: SparseVector, named_vectors?: object, expires_at?: integer | null}"},
     {"AnyVector", "[number] | [[number]] | SparseVector"},
     {"SparseVector", "{indices: [integer], values: [number]}"},
     {"NewText", "{id|client_id?: Id, text: string, metadata|payload?: object, expires_at?: integer | null, auto_chunk?: boolean, chunk_size?: integer, chunk_overlap?: integer, public_key?: null}"},
-    {"ChangedVector", "{" WAGGLE_CHANGING "}"},
+    {"ChangedVector", "{" WAGGLE_CHANGING ", expires_at?: integer | null}"},
     {"BatchOptions", "{atomic?: boolean}"},
     {"CreatedCollection", "{name: string, dimension: integer, metric: string, embedding_provider: string}"},
     {"Batch", "{collection: string, created_collection?: CreatedCollection, success: boolean, operation: string, count: integer, inserted?: integer, updated?: integer, deleted?: integer, failed: integer, total_operations: integer,"
@@ -191,7 +191,7 @@ constexpr route_schema schemas[] = {
     {"POST /collections/{name}/points", "Upserted", "Upsert", "create?: boolean"},
     {"PUT /collections/{name}/points", "Upserted", "Upsert", "create?: boolean"},
     // vectors
-    {"GET /collections/{name}/vectors", "{vectors: [{id: string, data: [number], payload: object | null, version: integer, vector?: [number], dimension?: integer}], total: integer, limit: integer, offset: integer, message: string, next_cursor?: string}", "",
+    {"GET /collections/{name}/vectors", "{vectors: [{id: string, data: [number], payload: object | null, version: integer, vector?: [number], dimension?: integer, expires_at?: integer}], total: integer, limit: integer, offset: integer, message: string, next_cursor?: string}", "",
      "limit?: integer, offset?: integer, cursor?: string, filter?: string, include_vectors?: boolean"},
     {"GET /collections/{name}/lost_points", "{ids: [string], next_cursor?: string}", "", "limit?: integer, cursor?: string"},
     {"GET /collections/{name}/vectors/{id}", "Vector", "", ""},

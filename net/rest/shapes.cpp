@@ -125,6 +125,7 @@ void write_vector(json_writer& w, const point_record& p, const collection_config
   }
   write_named_vectors(w, point_vectors(p.data), &collection.vectors);
   if (!chunk_ids.empty()) w.member("chunk_ids", chunk_ids);
+  if (p.data.expires_ms > 0) w.member("expires_at", p.data.expires_ms);
   w.member("collection", collection.name).member("version", p.seq.value).end_object();
 }
 

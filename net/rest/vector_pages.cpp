@@ -1,5 +1,6 @@
 // Paging through the points of a collection by id (contract rest.md §5).
 #include <algorithm>
+#include <map>
 
 #include "actors/operations/point_reads.hpp"
 #include "base/checksum.hpp"
@@ -9,6 +10,7 @@
 #include "net/rest/point_pages.hpp"
 #include "net/rest/search_decoders.hpp"
 #include "net/rest/shapes.hpp"
+#include "net/rest/vectorizer_prefix.hpp"
 #include "storage/apply/lost_points.hpp"
 #include "storage/schema/collection_schema.hpp"
 #include "storage/text/analyzer.hpp"
@@ -36,6 +38,7 @@ result<std::string> id_of(const collection_record& record, std::string_view curs
 
 void write_without_vector(json_writer& w, const point_record& p) {
   w.begin_object().member("id", p.data.id.str()).member("dimension", p.data.vector.size()).member_raw("data", "[]");
+  if (p.data.expires_ms > 0) w.member("expires_at", p.data.expires_ms);
   w.member_raw("payload", p.data.payload.empty() ? std::string_view("{}") : p.data.payload).member("version", p.seq.value).end_object();
 }
 
@@ -71,6 +74,27 @@ ops::reply<point_page> read_bounded_page(handler_context& c, const collection_re
     bytes = std::min(4 * bytes, bytes_max);
     if (const auto room = c.scope.reserve_answer(bytes / 2); !room) co_return room.error();
   }
+}
+
+/// A filtered page comes from segments, which do not know when their points expire.
+ops::reply<void> read_expiries(handler_context& c, listed_page& page) {
+  return c.db.read_disk(c.scope, [&page]() -> result<void> {
+    const auto& reader = *page.collection;
+    const auto summary = reader.summary();
+    if (!summary) return summary.error();
+    if (summary->counters.expiring == 0) return {};
+    std::vector<std::string> ids;
+    std::map<std::string_view, point*> by_id;
+    for (auto& one : page.points) {
+      ids.push_back(one.data.id.str());
+      by_id.emplace(one.data.id.str(), &one.data);
+    }
+    const auto take = [&by_id](const std::string& id, std::optional<point_record>& found) -> result<bool> {
+      if (found) by_id.at(id)->expires_ms = found->data.expires_ms;
+      return true;
+    };
+    return reader.get_each(ids, take, false);
+  });
 }
 
 }  // namespace
@@ -142,6 +166,9 @@ answer list_vectors(handler_context& c) {
     if (const auto read = request.read_filter(*text); !read) co_return read.error();
   auto page = co_await read_page(c, c.scope.path_value(0), request);
   if (!page) co_return page.error();
+  const bool shows_expiry = !is_below_vectorizer(http);
+  if (shows_expiry && request.accept)
+    if (const auto read = co_await read_expiries(c, *page); !read) co_return read.error();
   const auto& record = page->collection->record();
   std::string out;
   auto size = size_of_page(*page, request.with_vectors);
@@ -155,7 +182,8 @@ answer list_vectors(handler_context& c) {
   std::size_t shown = 0;
   std::string last_id;
   for (; shown < page->points.size() && out.size() < written_max; ++shown) {
-    const auto p = std::move(page->points[shown]);  // freed as the text grows
+    auto p = std::move(page->points[shown]);  // freed as the text grows
+    if (!shows_expiry) p.data.expires_ms = 0;
     last_id = p.data.id.str();
     if (request.with_vectors)
       write_vector(w, p, record.config);

@@ -205,7 +205,7 @@ result<point> json_archive_reader::read_one_point() {
   const auto value = parsed();
   if (!value) return value.error();
   if (!value->is_object() || (*value)["id"].missing()) return not_a_backup("A vector of collection '" + now_.name + "' has no id");
-  auto p = rest::read_point(*value, payload_max(), SIZE_MAX);  // release 0.1.0 stored sparse vectors of any length
+  auto p = rest::read_archived_point(*value, payload_max());
   if (!p) return not_a_backup("A vector of collection '" + now_.name + "' is not valid: " + p.error().message);
   if ((*value)["integer_id"].is_bool() && (*value)["integer_id"].as_bool()) {
     std::uint64_t n = 0;

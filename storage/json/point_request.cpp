@@ -1,5 +1,7 @@
 #include "storage/json/point_request.hpp"
 
+#include "base/clock.hpp"
+#include "base/text_out.hpp"
 #include "base/time_slice.hpp"
 #include "base/uuid.hpp"
 #include "storage/json/vector_request.hpp"
@@ -7,7 +9,9 @@
 
 namespace waggle::rest {
 
-std::int64_t read_expiry(decoder& fields) {
+namespace {
+
+std::int64_t read_any_expiry(decoder& fields) {
   // Every plausible time in seconds is below this, and would delete the point at once.
   constexpr std::uint64_t year_2001_ms = 978'307'200'000, year_9999_end_ms = 253'402'300'799'999;
   const auto given = fields.member({"expires_at"});
@@ -17,7 +21,8 @@ std::int64_t read_expiry(decoder& fields) {
   return 0;
 }
 
-result<point> read_point(const json_members& json, std::size_t payload_bytes_max, std::size_t sparse_entries_max) {
+result<point> read_point_with(const json_members& json, std::size_t payload_bytes_max, std::size_t sparse_entries_max,
+                              std::int64_t (*read_expires_at)(decoder&)) {
   end_slice_if_over();
   decoder d(json, "points", R"({"id": "a", "vector": [0.1, 0.2]})");
   point p;
@@ -36,9 +41,28 @@ result<point> read_point(const json_members& json, std::size_t payload_bytes_max
     d.refuse("sparse", "has more than " + std::to_string(sparse_entries_max) + " entries");
   else if (sparse.present())
     p.sparse = d.sparse({"sparse"});
-  p.expires_ms = read_expiry(d);
+  p.expires_ms = read_expires_at(d);
   if (d.failed()) return d.fault();
   return p;
+}
+
+}  // namespace
+
+std::int64_t read_expiry(decoder& fields) {
+  // A retry must be read as its first attempt was, and clocks differ. Request ids are kept for half an hour by default.
+  constexpr std::int64_t tolerance_ms = 3'600'000;
+  const auto ms = read_any_expiry(fields);
+  if (ms != 0 && ms < system_clock().unix_ms() - tolerance_ms)
+    fields.refuse("expires_at", "is in the past (" + format_rfc3339(ms) + "), which would delete the point; send a later time, or delete it");
+  return ms;
+}
+
+result<point> read_point(const json_members& json, std::size_t payload_bytes_max) {
+  return read_point_with(json, payload_bytes_max, limits::sparse_entries_max, read_expiry);
+}
+
+result<point> read_archived_point(const json_members& json, std::size_t payload_bytes_max) {
+  return read_point_with(json, payload_bytes_max, SIZE_MAX, read_any_expiry);
 }
 
 failure about_point(failure why, std::size_t index, std::size_t points) {

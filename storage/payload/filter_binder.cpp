@@ -30,6 +30,8 @@ result<predicate> words_of(std::string_view text, has_words::mode how, const tok
 /// them.
 bool always_holds(const filter_clauses& clauses) {
   const auto always = [](const filter_condition& condition) {
+    if (const auto* count = std::get_if<count_condition>(&condition))
+      return !count->range.gt && !count->range.lt && !count->range.lte && count->range.gte.value_or(0) == 0;
     const auto* group = std::get_if<group_condition>(&condition);
     return group != nullptr && always_holds(*group->clauses);
   };

@@ -3,6 +3,7 @@
 import contextlib
 import copy
 import re
+from urllib.parse import urlencode
 
 import pytest
 
@@ -247,3 +248,42 @@ def test_equal_numbers_are_equal_except_in_qdrants_dialect(deployment, year):
     others = {"filter": {"must_not": [{"key": "year", "match": {"value": year}}]}}
     client.ok("POST", f"/collections/{name}/vectors/delete_by_filter", others)
     assert sorted(deployment.points(name)) == ["0", "1"]
+
+
+def test_no_route_takes_an_expiry_in_the_past(make_node):
+    answers = list(answers_with(make_node, Alone, {"expires_at"}, 1_700_000_000_000))
+    assert len(answers) > 8
+    assert [(route, got) for route, _, got in answers if got.status < 400 or "in the past" not in got.text] == []
+
+
+def test_a_point_that_is_written_back_keeps_its_expiry(deployment):
+    client, name, year_2100 = deployment.client, deployment.create(), 4_102_444_800_000
+    path = f"/collections/{name}"
+    points = [{"id": id_, "vector": [1, 0], "payload": {"n": 1}} for id_ in "ab"]
+    points[0]["expires_at"] = year_2100
+    client.ok("PUT", f"{path}/points", {"points": points})
+    read = client.ok("GET", f"{path}/vectors/a")
+    assert read["expires_at"] == year_2100
+    client.ok("PUT", f"{path}/points", {"points": [read]})
+    client.ok("PUT", f"{path}/vectors/a", read)
+    for other in (year_2100 + 1, None):
+        assert "/expiry" in client.put(f"{path}/vectors/a", read | {"expires_at": other}).json()["message"]
+    for query in ({}, {"include_vectors": "false"}, {"filter": '{"must": {"key": "n", "match": {"value": 1}}}'}):
+        listed = client.ok("GET", f"{path}/vectors?{urlencode(query)}")["vectors"]
+        assert [point.get("expires_at") for point in listed] == [year_2100, None], query
+    for below in ("/vectors", "/vectors/a"):
+        answer = client.get(f"/vectorizer{path}{below}")
+        assert answer.status == 200 and "expires_at" not in answer.text
+
+
+@pytest.mark.parametrize("bounds", [{}, {"gt": None}, {"gte": 0}])
+def test_a_count_that_excludes_nothing_deletes_nothing(single, bounds):
+    name = filled(single, {"tone": "warm"}, {})
+    body = {"filter": {"must": [{"key": "tone", "values_count": bounds}]}}
+    assert single.client.post(f"/collections/{name}/vectors/delete_by_filter", body).status == 400
+    assert len(single.client.ok("POST", f"/collections/{name}/query", {"vector": [1, 0], **body})["results"]) == 2
+
+
+def test_a_deletion_below_points_names_the_native_route(single):
+    assert "DELETE /collections/{name}/vectors/{id}" in single.client.delete("/collections/c/points/a").text
+    assert "POST /batch_delete" in single.client.delete("/collections/c/points").text

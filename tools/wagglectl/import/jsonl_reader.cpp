@@ -212,7 +212,7 @@ bool jsonl_reader::read_expiry(json_value member) {
   std::int64_t ms = 0;
   if (!member.get_int64(ms) || ms <= 0 || ms > options_.now_ms) return true;
   if (options_.accept_expired) {
-    warn("it has expired since the export, so the node does not keep it");
+    warn("it has expired since the export, and is left out");
     return true;
   }
   reason_ = "its expires_at is in the past (" + format_rfc3339(ms) + ")";

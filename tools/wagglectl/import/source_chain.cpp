@@ -8,6 +8,18 @@
 #include "tools/wagglectl/import/weighted_fields.hpp"
 
 namespace waggle::ctl {
+namespace {
+
+/// Only an export's reader passes such a record on. Sent, it would delete the point that has its id.
+bool has_expired(const import_record& record, std::int64_t now_ms) {
+  if (record.more.find(R"("expires_at":)") == std::string::npos) return false;
+  json_parser parser;
+  const auto members = parser.parse("{" + record.more.substr(1) + "}");
+  std::int64_t ms = 0;
+  return members && (*members)["expires_at"].get_int64(ms) && ms > 0 && ms <= now_ms;
+}
+
+}  // namespace
 
 source_chain::source_chain(const source_list& sources, std::string encoding, reader_options options)
     : sources_(sources), encoding_(std::move(encoding)), options_(std::move(options)) {}
@@ -108,6 +120,8 @@ void source_chain::read(source_event& out) {
     }
     record_reader& reader = current_->reader();
     out.what = reader.next(out.record);
+    while (out.what == read_event::record && has_expired(out.record, options_.now_ms))
+      out.what = reader.next(out.record);
     if (out.what == read_event::end) {
       close_file();
       continue;

@@ -147,7 +147,7 @@ def test_expiry_covers_every_chunk(deployment, name):
 
 @pytest.mark.parametrize("verb", ["move", "copy"])
 def test_a_transfer_replaces_what_the_destination_has_under_the_id(deployment, name, verb):
-    before, destination = deployment.points(name), deployment.create(dimension=16, shards=2)
+    before, destination = deployment.points(name), deployment.create(dimension=16, shards=2, embedding_provider="bm25")
     for id in ("doc", "doc2"):
         insert(deployment, destination, prose("older", 300), id=id)
     body = {"destination": destination, "ids": ["none", "doc", "nil", "doc2"]}

@@ -123,8 +123,6 @@ def test_documents_stand_wherever_vectors_do(docs):
         ("", document("a"), 400, "sparse"),
         ("other", document("a"), 400, "other"),
         ("words", {"text": "a", "model": "unknown"}, 400, "Qdrant/bm25"),
-        ("", {"text": "a"}, 400, "model"),
-        ("words", {"text": "a"}, 400, "model"),
         ("words", {"image": "a", "model": "bm25"}, 501, "image"),
         ("words", {"text": "a", "model": "bm25", "options": [1]}, 400, "options"),
         ("words", document(7), 400, "text"),
@@ -142,6 +140,12 @@ def test_a_bad_document_fails_the_whole_request(docs, name, given, status, named
         answer = docs.request("POST", f"{POINTS}/{path}", body)
         assert answer.status == status and named in answer.json()["status"]["error"], answer
     assert docs.ids("scroll", {}) == []
+
+
+def test_a_text_without_a_model_is_told_so(docs):
+    for vector in ({"text": "a"}, {"words": {"text": "a"}}):
+        answer = docs.request("PUT", POINTS, {"points": [{"id": 1, "vector": vector}]})
+        assert answer.status == 400 and "vector.model: is required" in answer.json()["status"]["error"], answer
 
 
 def test_strict_mode_limits_the_vectors_of_documents(api):

@@ -79,10 +79,6 @@ ops::reply<point_page> read_bounded_page(handler_context& c, const collection_re
 /// A filtered page comes from segments, which do not know when their points expire.
 ops::reply<void> read_expiries(handler_context& c, listed_page& page) {
   return c.db.read_disk(c.scope, [&page]() -> result<void> {
-    const auto& reader = *page.collection;
-    const auto summary = reader.summary();
-    if (!summary) return summary.error();
-    if (summary->counters.expiring == 0) return {};
     std::vector<std::string> ids;
     std::map<std::string_view, point*> by_id;
     for (auto& one : page.points) {
@@ -93,7 +89,7 @@ ops::reply<void> read_expiries(handler_context& c, listed_page& page) {
       if (found) by_id.at(id)->expires_ms = found->data.expires_ms;
       return true;
     };
-    return reader.get_each(ids, take, false);
+    return page.collection->get_each(ids, take, false);
   });
 }
 

@@ -121,6 +121,17 @@ def test_an_expiry_in_the_past_is_rejected(importer):
     assert list(importer.points()) == ["future"]
 
 
+def test_what_has_expired_since_an_export_is_left_out(importer):
+    importer.load("own.jsonl", jsonl({"id": "past", "vector": [1]}))
+    listed = {"name": "c", "dimension": 1, "metric": "cosine", "files": ["c.jsonl"]}
+    importer.write("export/manifest.json", json.dumps({"tenant_id": "t", "collections": [listed]}))
+    times = {"past": 1500000000000, "future": 4133980800000}
+    records = ({"id": id_, "vector": [2], "expires_at": at, "payload": {}} for id_, at in times.items())
+    importer.write("export/c.jsonl", jsonl(*records))
+    assert "expired since the export" in importer.run("export")
+    assert importer.vectors() == {"past": [1], "future": [2]}
+
+
 def test_what_python_writes_for_json(importer):
     nan = float("nan")
     good = {"id": 7.0, "vector": [1], "price": nan, "top": float("-inf"), "cut": "NaN \ud83d", "whole": "\U0001f41d"}

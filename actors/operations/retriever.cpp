@@ -116,6 +116,8 @@ result<scored_points> retriever::nearest(const query_step& step, const named_vec
 }
 
 result<scored_points> retriever::near_centroid(const query_step& step, std::size_t offset) {
+  // A given vector stands for the centroid of texts that have no vectors (`adapt_to_bare_texts`).
+  if (!step.positive.empty()) return nearest_by_content_hashes(shards_, step, step.positive.front().vector, offset);
   constexpr std::size_t averaged_max = 10'000;
   auto rows = shard_view::matching(shards_, &step.averaged, averaged_max);
   const auto lacks_vector = [](const found_row& found) { return found.row.vector.empty(); };

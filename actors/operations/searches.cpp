@@ -3,6 +3,7 @@
 #include "actors/operations/execution.hpp"
 #include "actors/operations/query_stages.hpp"
 #include "actors/operations/search_planner.hpp"
+#include "actors/operations/text_similarity.hpp"
 
 namespace waggle::ops {
 namespace {
@@ -42,6 +43,9 @@ reply<Answer> search_and_finish(context& c, const std::string& name, const searc
   if (!reader) co_return reader.error();
   search_plan plan;
   if (const auto planned = plan_search(request, **reader, plan); !planned) co_return planned.error();
+  if (may_find_only_bare_texts((*reader)->record(), plan))
+    if (const auto adapted = co_await adapt_to_bare_texts(c, **reader, request, plan); !adapted)
+      co_return adapted.error();
   Answer answer;
   const auto take = [&](query_result& found) -> result<void> {
     read_shown_vectors(found, plan.show);
@@ -70,6 +74,12 @@ reply<void> search_each(context& c, const std::string& name, const search_batch&
   const auto reader = co_await c.db.open(c.scope, name, true);
   if (!reader) co_return reader.error();
   batch_plans planned(batch, **reader);
+  for (std::size_t index = 0; index < batch.size(); ++index) {
+    auto& plan = planned.plans[index];
+    if (!planned.checks[index] || !may_find_only_bare_texts((*reader)->record(), plan)) continue;
+    if (const auto adapted = co_await adapt_to_bare_texts(c, **reader, *batch[index], plan); !adapted)
+      co_return adapted;
+  }
   batch_execution execution(c, **reader, planned.runnable);
   for (std::size_t index = 0; index < batch.size(); ++index) {
     if (auto go_on = c.scope.reached(index, batch.size()); !go_on) co_return go_on;

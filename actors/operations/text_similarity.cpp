@@ -2,38 +2,44 @@
 
 #include <utility>
 
-#include "actors/operations/hashed_texts.hpp"
-#include "actors/operations/search_planner.hpp"
+#include "actors/operations/lost_vectors.hpp"
 #include "actors/operations/vector_source.hpp"
 
 namespace waggle::ops {
 namespace {
 
-using hashed_hits = std::optional<scored_points>;
-
-result<hashed_hits> scan_unless_vectors(const collection_reader& reader, const search_request& request) {
-  search_plan plan;
-  if (!plan_search(request, reader, plan)) return hashed_hits();
-  const auto& query = plan.root.positive.front().vector;
+result<bool> has_only_bare_texts(call_context& scope, const collection_reader& reader, const query_step& step) {
   const auto views = reader.views_to_search();
+  if (!check_lost_vectors(scope, views)) return false;  // the search itself reports that
   vector_query any_vector;
-  any_vector.vector = query.values;
+  any_vector.vector = step.positive.front().vector.values;
   any_vector.limit = 1;
+  any_vector.ef = 1;
+  any_vector.vectors = false;
   const auto stored = shard_view::search(views, any_vector);
-  if (!stored || !stored->hits.empty()) return hashed_hits();
-  return hashed_hits(nearest_by_content_hashes(views, plan.root, query, 0));
+  return stored && stored->hits.empty() && shard_view::count(views, nullptr) != 0;
 }
 
 }  // namespace
 
-reply<hashed_hits> search_hashed_texts(context& c, const std::string& name, const search_request& request) {
-  if (!request.vector) co_return hashed_hits();
-  const auto reader = co_await c.db.open(c.scope, name, true);
-  if (!reader) co_return reader.error();
-  const auto& record = (*reader)->record();
-  if (!embeds_nothing(record) || !record.config.may_lack_default_vector()) co_return hashed_hits();
-  auto scanning = c.db.compute(c.scope, [&] { return scan_unless_vectors(**reader, request); });
-  co_return co_await std::move(scanning);
+bool may_find_only_bare_texts(const collection_record& record, const search_plan& plan) {
+  const auto& step = plan.root;
+  return record.config.vectors.default_optional && record.config.vectors.named.empty() &&
+         step.what == query_step::kind::nearest && !step.awaits_embedding() && embeds_nothing(record);
+}
+
+reply<void> adapt_to_bare_texts(context& c, const collection_reader& reader, const search_request& request,
+                                search_plan& plan) {
+  auto looking = c.db.compute(c.scope, [&] { return has_only_bare_texts(c.scope, reader, plan.root); });
+  const auto bare = co_await std::move(looking);
+  if (!bare) co_return bare.error();
+  if (!*bare) co_return result<void>();
+  if (request.needs_model)
+    co_return failure::validation("vector",
+                                  "finds nothing, because no point of collection '" + reader.record().config.name +
+                                      "' has a vector; search by `text`, or add a model with the reembed route");
+  plan.root.what = query_step::kind::centroid;
+  co_return result<void>();
 }
 
 reply<search_result> search_similar_texts(context& c, const std::string& name, search_request request) {

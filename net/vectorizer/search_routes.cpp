@@ -1,7 +1,5 @@
 // Vectorizer's search routes. Each is a decoder and an encoder around one operation.
 #include <map>
-#include <optional>
-#include <vector>
 
 #include "actors/operations/text_similarity.hpp"
 #include "net/rest/data_request.hpp"
@@ -32,9 +30,8 @@ result<void> write_found(search_response& response, const ops::scored_points& po
   return response.write_points(points, config);
 }
 
-result<std::string> write_point_search(call_context& scope, const ops::scored_points& points,
-                                       const collection_config& config, const ops::search_request& request,
-                                       const rest::stopwatch& watch) {
+result<std::string> write_point_search(call_context& scope, const ops::search_result& found,
+                                       const ops::search_request& request, const rest::stopwatch& watch) {
   search_response response(scope);
   auto& out = response.out();
   if (request.vector)
@@ -48,7 +45,8 @@ result<std::string> write_point_search(call_context& scope, const ops::scored_po
     out.member("alpha", *request.hybrid.alpha).member("algorithm", request.hybrid.algorithm);
     out.member_raw("query_sparse", request.hybrid.sparse_json);
   }
-  if (auto fits = write_found(response, points, config, config.name, request.limit); !fits) return fits.error();
+  if (auto fits = write_found(response, found.points, found.config(), found.config().name, request.limit); !fits)
+    return fits.error();
   if (hybrid) out.member("duration_ms", watch.ms());
   return response.finish();
 }
@@ -77,10 +75,8 @@ answer search_points(handler_context& c, search_form form) {
   }
   const auto request = decode_search(c, body->root(), form);
   if (!request) co_return request.error();
-  const auto hashed = co_await ops::search_hashed_texts(c, c.scope.path_value(0), *request);
-  if (!hashed) co_return hashed.error();
   const ops::encoder<ops::search_result> encode = [&](const ops::search_result& found) {
-    return write_point_search(c.scope, *hashed ? **hashed : found.points, found.config(), *request, watch);
+    return write_point_search(c.scope, found, *request, watch);
   };
   auto text = co_await ops::search(c, c.scope.path_value(0), *request, encode);
   if (!text) co_return text.error();
@@ -131,14 +127,6 @@ answer batch_search(handler_context& c) {
   auto reading = c.db.take_in(c.scope, [&] { return decode_search(c, body->root(), &search_reader::batch); });
   const auto batch = co_await std::move(reading);
   if (!batch) co_return batch.error();
-  std::vector<std::optional<ops::scored_points>> hashed(batch->size());
-  for (std::size_t i = 0; i < hashed.size(); ++i) {
-    const auto& query = (*batch)[i];
-    if (!query) continue;
-    auto texts = co_await ops::search_hashed_texts(c, *name, *query);
-    if (!texts) co_return texts.error();
-    hashed[i] = std::move(*texts);
-  }
   const auto queries = body->root()["queries"];
   auto sent = queries.as_array().begin();
   search_response response(c.scope);
@@ -153,9 +141,7 @@ answer batch_search(handler_context& c) {
     if (!found) {
       ++failed;
       out.member("error", found.error().message);
-    } else if (auto fits = write_found(response, hashed[index] ? *hashed[index] : found->points, found->config(), *name,
-                                       request->limit);
-               !fits) {
+    } else if (auto fits = write_found(response, found->points, found->config(), *name, request->limit); !fits) {
       return fits;
     }
     out.end_object();

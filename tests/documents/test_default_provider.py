@@ -72,6 +72,17 @@ def test_a_query_without_its_model_is_told_to_search_by_words(node):
     assert ids(node.client().ok("POST", "/collections/notes/query", {"text": "honey", "mode": "keyword"})) == ["a"]
 
 
+def test_a_query_by_vector_is_refused_while_only_texts_are_stored(plain):
+    query = ("/collections/notes/query", {"vector": [1, 0]})
+    plain.ok("POST", "/collections", {"name": "notes", "dimension": 2, "optional_vector": True})
+    assert ids(plain.ok("POST", *query)) == []
+    plain.ok("POST", "/insert", TEXT_WRITES["/insert"])
+    refused = plain.post(*query)
+    assert refused.status == 400 and "no point of collection 'notes' has a vector" in refused.json()["message"]
+    plain.ok("POST", "/collections/notes/points", {"points": [{"id": "own", "vector": [0, 1]}]})
+    assert ids(plain.ok("POST", *query)) == ["own"]
+
+
 def test_short_notes_are_not_billed_for_vectors(plain):
     notes = [{"id": str(n), "text": f"note number {n}"} for n in range(100)]
     plain.ok("POST", "/collections", {"name": "words", "embedding_provider": "none"})
@@ -139,5 +150,10 @@ def test_vectorizers_clients_get_hashes_on_reading(plain):
     (hit,) = plain.ok("POST", "/collections/notes/search/text", {"query": "bees"})["results"]
     assert (stored["vector"], stored["data"]) == (hit["vector"], hit["data"]) == ([], hashes)
     assert ids(plain.ok("POST", "/vectorizer/collections/notes/search", {"vector": hashes, "limit": 2})) == ["a", "b"]
+    by_vector = {"vector": hashes, "limit": 2}
+    assert ids(plain.ok("POST", "/search", {"collection": "notes", **by_vector})) == ["a", "b"]
+    for path in ("/batch_search", "/vectorizer/batch_search"):
+        batch = plain.ok("POST", path, {"collection": "notes", "queries": [by_vector] * 2})
+        assert list(map(ids, batch["results"])) == [["a", "b"]] * 2
     assert ids(plain.ok("POST", "/collections/notes/search/file", {"file_path": "a.md", "limit": 1})) == ["b"]
     assert ids(plain.ok("POST", "/vectorizer/semantic_search", {"collection": "notes", "query": "ants"})) == ["c"]

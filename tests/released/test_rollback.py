@@ -173,7 +173,9 @@ class Journey:
 @pytest.mark.parametrize("unpacked", [f"{REVISION}/{mode}" for mode in MODES], indirect=True)
 def test_a_single_node(unpacked):
     unpacked.node.program = OLD
-    unpacked.node.settings |= NO_LIMITS | {"backup.pitr.enabled": "true"}
+    unpacked.node.settings["backup.pitr.enabled"] = "true"
+    if "hub.enabled" in unpacked.node.settings:
+        unpacked.node.settings |= NO_LIMITS
     with unpacked:
         journey = Journey(unpacked, [unpacked.node], "final", [3])
         journey.client().ok("POST", "/collections", {"name": "load", "dimension": 2, "metric": "euclidean"})

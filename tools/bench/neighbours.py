@@ -92,7 +92,10 @@ class Tenant:
 
     def reset(self, rows: int, indexed: bool = True) -> None:
         for collection in self.ask(Request("GET", "/collections"))["collections"]:
-            self.ask(Request("DELETE", f"/collections/{collection['name']}"))
+            path = f"/collections/{collection['name']}"
+            for snapshot in self.ask(Request("GET", f"{path}/snapshots"))["snapshots"]:  # They would outlive it.
+                self.ask(Request("DELETE", f"{path}/snapshots/{snapshot['id']}"))
+            self.ask(Request("DELETE", path))
         for request in (floods.creation("docs"), floods.creation("archive"), floods.upsert(rows)):
             self.ask(request)
         while indexed and not self.ask(Request("POST", "/collections/docs/force-save"))["flushed"]:

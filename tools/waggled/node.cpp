@@ -26,7 +26,7 @@
 #include "net/graph/routes.hpp"
 #include "net/graphql_front/routes.hpp"
 #include "net/grpc/connection.hpp"
-#include "net/mcp/tool.hpp"
+#include "net/mcp/tool_functions.hpp"
 #include "net/qdrant/handlers.hpp"
 #include "net/qdrant/snapshots.hpp"
 #include "net/rest/document_routes.hpp"
@@ -365,12 +365,7 @@ rest::route_table node::routes() {
   table.add(rest::document_routes, {*tenancy_->embedding});
   table.add(rest::file_routes, {*tenancy_->embedding, *embeddings_, config_.server.body_bytes_max});
   table.add(rest::server_routes, {config_, state_, metrics_, front_->tenants->slow});
-  const auto tool_functions = [] {
-    std::vector<std::string_view> names;
-    for (const auto& tool : mcp::tool_table()) names.push_back(mcp::function_of(tool));
-    return names;
-  };
-  table.add(rest::identity_routes, {config_, access_->identity.get(), door, known_.standings, tool_functions});
+  table.add(rest::identity_routes, {config_, access_->identity.get(), door, known_.standings, mcp::tool_functions});
   table.add(rest::audit_routes, {access_->audit.get(), access_->audit_records.get()});
   table.add(rest::usage_routes, {usage.limits, usage.writer});
   table.add(rest::tenant_admin_routes, {config_, state_, door, *tenancy_->keeper, roll, *data_->grants, usage.limits, usage.writer, usage.ledgers,

@@ -1,5 +1,7 @@
 """/collections/{name}/points upserts vectors and texts in one request."""
 
+import time
+
 import pytest
 
 from embedding_server import embedding
@@ -58,7 +60,8 @@ def test_a_mixed_upsert_is_stored_and_metered_once(client, models):
     assert (used["embedded_texts"], used["embedded_bytes"]) == (len(contents), len("".join(contents).encode()))
     whole = client.ok("GET", "/collections/docs/vectors/long")
     assert whole["payload"]["content"] == LONG
-    client.ok("PUT", POINTS, {"points": [{**point, "expires_at": 10**12} for point in points[:2]]})
+    now_ms = int(time.time() * 1000)
+    client.ok("PUT", POINTS, {"points": [{**point, "expires_at": now_ms} for point in points[:2]]})
     until(lambda: [client.get(f"/collections/docs/vectors/{one}").status for one in ids] == [404, 404, 200, 200, 200])
 
 

@@ -116,7 +116,7 @@ def test_waggle_sends_the_same_requests(hub, start, tmp_path):
     fill(client, "docs", 3)
     assert cypher(client, "CREATE ()-[:R]->()").status == 200
     quota_of(reported(node, user))
-    key = json.loads(hub_keys(hub, tmp_path, "create", "ci", "--expires-in", "1d").stdout)
+    key = json.loads(hub_keys(hub, tmp_path, "create", "ci", "--permission", "READ_WRITE", "--expires-in", "1d").stdout)
     assert key["key"].startswith("hh_")
     assert [one["id"] for one in json.loads(hub_keys(hub, tmp_path, "list").stdout)["keys"]] == [key["id"]]
     assert hub_keys(hub, tmp_path, "revoke", key["id"], "--yes").returncode == 0

@@ -4,6 +4,7 @@
 
 #include "actors/backup/whole_view.hpp"
 #include "actors/transfer/long_steps.hpp"
+#include "actors/transfer/source_removal.hpp"
 #include "actors/transfer/stored_collection.hpp"
 #include "storage/apply/records.hpp"
 #include "storage/backup/archive_writer.hpp"
@@ -160,12 +161,17 @@ collection_copier::reply<void> collection_copier::hand_over(collection_move& mov
     } else {
       if (copies++ == copies_max)
         co_return failure(ec::conflict, "The collection was not transferred because it is written to continuously; suspend its tenant and retry");
+      auto check = [this, &source] { return check_has_no_snapshots(node_.kv, from_, source->record->config.name); };
+      if (const auto none = co_await run_blocking(node_.rt, check); !none) co_return none;
       point_cursor points(source->view, *source->record);
       const auto copied = co_await copy_unless(source->last_seqs, points, *source->record, move, by);
       if (!copied && (copied.error().code == ec::precondition_failed || copied.error().code == ec::collection_not_found)) continue;
       if (!copied) co_return copied.error();
     }
-    const auto gone = co_await entries_.drop_unchanged(move.from, move.source, source->last_seqs);
+    const auto gone = co_await remove_source(node_, entries_, from_, *source->record, source->last_seqs);
+    if (!gone && gone.error().code == ec::collection_not_found) co_return result<void>();
+    if (!gone && gone.error().code == ec::precondition_failed)
+      co_return failure(ec::conflict, "The collection was copied, but its source has got a snapshot and stays; delete the source, which keeps the snapshot");
     if (gone || gone.error().code != ec::conflict) co_return gone;
   }
 }

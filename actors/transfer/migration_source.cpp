@@ -1,6 +1,7 @@
 #include "actors/transfer/migration_source.hpp"
 
 #include "actors/runtime/jobs.hpp"
+#include "actors/transfer/source_removal.hpp"
 #include "actors/transfer/stored_collection.hpp"
 #include "base/crypto.hpp"
 #include "storage/apply/keyspace.hpp"
@@ -82,8 +83,12 @@ boost::asio::awaitable<result<void>> delete_migrated_source(const node_services&
     if (!digest) co_return digest.error();
     if (*digest != move.digest)
       co_return failure(ec::conflict, "The collection was written to after it was copied; it is kept");
-    operation drop = delete_collection_op{};
-    const auto dropped = co_await entries.enter_one(move.from, move.source, std::move(drop), false);
+    const std::optional<std::uint64_t> any_version;
+    const auto dropped = co_await remove_source(node, entries, owner, **source, any_version);
+    if (!dropped && dropped.error().code == ec::precondition_failed)
+      co_return failure(ec::conflict,
+                        "The collection has snapshots, which its copy lacks; it is kept. Restart the node in "
+                        "standalone mode to download or delete them");
     if (!dropped) co_return dropped.error();
   }
   auto remove = [&] { return remove_source_files(node.data_dir / to_string(move.from) / to_string(move.source)); };

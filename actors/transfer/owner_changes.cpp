@@ -8,6 +8,7 @@
 #include "actors/transfer/long_steps.hpp"
 #include "actors/transfer/migration_source.hpp"
 #include "actors/transfer/named_copy.hpp"
+#include "actors/transfer/source_removal.hpp"
 #include "storage/apply/account.hpp"
 #include "storage/apply/preconditions.hpp"
 #include "storage/log/operation.hpp"
@@ -132,6 +133,8 @@ collection_copier::reply<void> collection_copier::change_owner(collection_move& 
   const auto label = unfinished_name(plan, move.source);
   auto measure = [&] { return measure_stored(node_.kv, from_, move.source); };
   const auto source = co_await run_blocking(node_.rt, measure);
+  auto check_snapshots = [&] { return check_has_no_snapshots(node_.kv, from_, move.name); };
+  if (const auto none = co_await run_blocking(node_.rt, check_snapshots); !none) co_return none;
   auto find = [&] { return find_stored(node_.kv, to_, label); };
   const auto begun = co_await run_blocking(node_.rt, find);
   if (!begun) co_return begun.error();
@@ -152,10 +155,11 @@ collection_copier::reply<void> collection_copier::change_owner(collection_move& 
     given = co_await copy_stored(source->last_seqs, *source, move, by, label);
   }
   if (given) {
-    operation drop = delete_unchanged_op{source->last_seqs};
-    const auto dropped = co_await entries_.enter_one(move.from, move.source, std::move(drop), false);
+    const auto dropped = co_await remove_source(node_, entries_, from_, source->record, source->last_seqs);
     if (dropped) co_return given;
     given = dropped.error();
+    if (given.error().code == ec::precondition_failed)
+      given = failure(ec::conflict, "The collection has got a snapshot while it was copied; delete that, and retry");
     // Only a refusal proves that this entry has not deleted the source. Otherwise both stay.
     if (given.error().code != ec::conflict && given.error().code != ec::collection_not_found) co_return given;
   }

@@ -8,6 +8,7 @@
 #include "actors/client/refusal.hpp"
 #include "actors/jobs/job_output.hpp"
 #include "actors/runtime/jobs.hpp"
+#include "actors/transfer/source_removal.hpp"
 #include "base/log.hpp"
 #include "base/text_out.hpp"
 #include "base/uuid.hpp"
@@ -56,7 +57,7 @@ std::string name_at(std::int64_t now_ms) {
 }
 
 result<std::vector<collection_move>> moves_for(const node_services& node, const tenant_context& from, const std::optional<tenant_context>& to,
-                                               const quota_limits& limits) {
+                                               const quota_limits& limits, bool delete_source) {
   const auto view = tenant_view::take(node.kv, from, node.time.unix_ms());
   if (!view) return view.error();
   if (view->collections().size() > collections_max) return failure(ec::payload_too_large, "The tenant has more than 20000 collections, the limit of one clone, transfer or export");
@@ -73,6 +74,11 @@ result<std::vector<collection_move>> moves_for(const node_services& node, const 
     if (const auto taken = taken_name(source.record, target->names); !taken.empty()) {
       move.status = move_status::skipped;
       move.error = text_of(failure(ec::collection_already_exists, "The target tenant already has a collection '" + taken + "'"));
+      continue;
+    }
+    if (const auto none = delete_source ? check_has_no_snapshots(node.kv, from, move.name) : result<void>(); !none) {
+      move.status = move_status::failed;
+      move.error = text_of(none.error());
       continue;
     }
     auto& account = target->account;
@@ -176,7 +182,7 @@ tenant_copies::reply<copy_job> tenant_copies::plan(tenant_id from, copy_wish wis
     co_await std::move(waiting);
     if (!is_current()) co_return failure(ec::not_ready, "This node's replica of the target tenant lags; retry");
   }
-  auto look = [this, &source, &target, &limits] { return moves_for(with_.node, *source, target, limits.quota); };
+  auto look = [this, &source, &target, &limits, &wish] { return moves_for(with_.node, *source, target, limits.quota, wish.delete_source); };
   auto moves = co_await run_blocking(with_.node.rt, std::move(look));
   if (!moves) co_return moves.error();
   copy_job job;

@@ -47,6 +47,18 @@ def test_it_changes_hands_with_all_it_has(world):
     assert content(world.client("acme")) == before
 
 
+def test_a_collection_with_snapshots_stays(world):
+    acme = world.client("acme")
+    fill(acme, 5)
+    snapshot = "/collections/docs/snapshots/" + acme.ok("POST", "/collections/docs/snapshot")["id"]
+    refused = give(world, "docs", "birch")
+    assert refused.status == 409 and "snapshots" in refused.text, refused
+    assert world.client("birch").ok("GET", "/collections")["total"] == 0
+    acme.ok("POST", f"{snapshot}/restore")
+    acme.ok("DELETE", snapshot)
+    assert give(world, "docs", "birch").status == 200
+
+
 def test_what_is_refused(start_world):
     world = start_world(**{"quotas.defaults.vector_count": "1000"})
     acme, birch = world.client("acme"), world.client("birch")

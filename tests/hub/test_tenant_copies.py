@@ -351,3 +351,18 @@ def test_the_command_line(world):
     assert told.returncode == 0 and names(world.client("acme")) == {"docs"} and names(world.client("birch")) == set(), told
     told = run("transfer", world.users["acme"], "--to", world.users["birch"], "--yes")
     assert told.returncode == 0 and names(world.client("acme")) == set(), told
+
+
+def test_a_transfer_leaves_out_a_collection_with_snapshots(world):
+    acme, birch = world.client("acme"), world.client("birch")
+    for name in ("docs", "plain"):
+        fill(acme, 5, name)
+    snapshot = acme.ok("POST", "/collections/docs/snapshot")["id"]
+    assert statuses(ask(world, "transfer_ownership", dry_run=True)) == {"docs": "failed", "plain": "pending"}
+    told = ask(world, "transfer_ownership")
+    assert statuses(told) == {"docs": "failed", "plain": "completed"} and "snapshots" in told.text
+    assert (told.json()["success"], names(acme), names(birch)) == (False, {"docs"}, {"plain"})
+    assert statuses(ask(world)) == {"docs": "completed"}
+    acme.ok("DELETE", "/collections/docs")
+    acme.ok("POST", f"/collections/docs/snapshots/{snapshot}/restore")
+    assert content(acme) == content(birch)

@@ -80,19 +80,19 @@ def test_an_earlier_data_directory_is_given_to_a_tenant(earlier, make_node):
         key = hub.key(world.users["birch"], "ADMIN", key="hh_admin_" + "o" * 40, scope="operator")["key"]
         endpoint = f"http://127.0.0.1:{node.port}"
 
-        def run(*words):
+        def run(*words, code=0):
             told = subprocess.run([built("tools/wagglectl/wagglectl"), "--endpoint", endpoint, "--output", "json", *words],
                                   capture_output=True, text=True, env={"WAGGLE_TOKEN": key})
-            assert told.returncode == 0, told
+            assert told.returncode == code, told
             return json.loads(told.stdout)
 
         assert {c["name"] for c in run("migrate", "scan")["collections"]} == set(before)
-        for ending in (["rollback", "--yes"], ["finish", "--yes"]):
+        for ending, code in (("rollback", 0), ("finish", 1)):
             assert world.client("acme").ok("GET", "/collections")["total"] == 0
             plan = run("migrate", "plan", "--default-owner", world.users["acme"])["id"]
             assert run("migrate", "execute", plan)["succeeded"] == 3
-            run("migrate", *ending, plan)
-        assert run("migrate", "scan")["collections"] == []
+            run("migrate", ending, plan, "--yes", code=code)
+        assert [(c["name"], c["snapshots"]) for c in run("migrate", "scan")["collections"]] == [("docs", 1)]
         node.restart()
         client = world.client("acme")
         assert look(client) == before and world.client("birch").ok("GET", "/collections")["total"] == 0

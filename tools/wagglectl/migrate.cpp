@@ -123,6 +123,9 @@ outcome<exit_code> run_migrate_act(command_context& context, const std::string& 
     context.io.out << "plan " << printable(plan) << ": " << shown((*root)["phase"]) << '\n';
   }
   const bool refused = number((*root)["failed"]) + number((*root)["skipped"]) > 0;
+  if (const auto moves = (*root)[asked ? "details" : "collections"]; what == "finish" && moves.is_array())
+    for (const auto item : moves.as_array())  // a source that was kept
+      if (const json_value move(item); text_of(move["status"]) == "completed" && move["error"].is_string()) return exit_code::failed;
   return what == "execute" && refused ? exit_code::failed : exit_code::ok;
 }
 

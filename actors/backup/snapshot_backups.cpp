@@ -39,13 +39,14 @@ bool is_snapshot_backup(const backup_record& backup) {
          backup.id == snapshot_backup_id(backup);
 }
 
-backup_reply<precondition_op> snapshot_backups::save_all(tenant_context who, std::string collection, int deadline_ms) {
+backup_reply<precondition_op> snapshot_backups::save_all(tenant_context who, std::string collection, tenant_id keeper,
+                                                         int deadline_ms) {
   const auto until_us = with_.node.time.steady_us() + std::int64_t{1000} * deadline_ms;
   auto read = [this, &who, &collection] { return list_stored_snapshots(with_.node, who, collection); };
   const auto stored = co_await with_.threads.run(who.tenant(), 0, read, with_.stopping);
   if (!stored) co_return stored.error();
   for (const auto& snapshot : stored->snapshots) {
-    const auto saved = co_await save(*stored->seen.record, snapshot, until_us);
+    const auto saved = co_await save(who, keeper, *stored->seen.record, snapshot, until_us);
     if (!saved) co_return saved.error();
   }
   precondition_op unchanged;
@@ -53,11 +54,12 @@ backup_reply<precondition_op> snapshot_backups::save_all(tenant_context who, std
   co_return unchanged;
 }
 
-backup_reply<void> snapshot_backups::save(collection_record of, snapshot_record snapshot, std::int64_t until_us) {
+backup_reply<void> snapshot_backups::save(tenant_context who, tenant_id keeper, collection_record of,
+                                          snapshot_record snapshot, std::int64_t until_us) {
   constexpr std::chrono::milliseconds pause(100);
   const auto left_ms = [this, until_us] { return static_cast<int>((until_us - with_.node.time.steady_us()) / 1000); };
   backup_record about;
-  about.user = of.owner;
+  about.user = keeper;
   about.name = std::string(snapshot_name_prefix) + snapshot.id;
   about.created_ms = snapshot.created_ms;
   about.collections.push_back(of.config.name);
@@ -68,8 +70,8 @@ backup_reply<void> snapshot_backups::save(collection_record of, snapshot_record 
   if (!made) {
     if (left_ms() <= 0) co_return failure(ec::deadline_exceeded);
     if (const auto room = co_await check_quota(about.user); !room) co_return room;
-    making how = [this, of, snapshot](backup_record what, backup_work& mine, const begun_answer&) {
-      return make(std::move(what), of, snapshot, mine);
+    making how = [this, who, of, snapshot](backup_record what, backup_work& mine, const begun_answer&) {
+      return make(std::move(what), parts_.snapshots.download(who, of, snapshot), mine);
     };
     spared_backups nothing;
     made = co_await parts_.publisher.begin_making(about, std::move(how), std::move(nothing), std::nullopt, true,
@@ -95,7 +97,7 @@ backup_reply<void> snapshot_backups::check_quota(tenant_id owner) {
   co_return failure(ec::conflict, "the tenant uses more than twice its storage quota");
 }
 
-backup_reply<backup_record> snapshot_backups::make(backup_record about, collection_record of, snapshot_record snapshot,
+backup_reply<backup_record> snapshot_backups::make(backup_record about, std::unique_ptr<snapshot_download> file,
                                                    backup_work& mine) {
   backup_job job;
   job.id = job.backup_id = about.id;
@@ -105,7 +107,6 @@ backup_reply<backup_record> snapshot_backups::make(backup_record about, collecti
   job.points = about.vectors;
   mine.part = with_.folder.own_part(about.user, about.id);
   if (const auto begun = co_await parts_.journal.begin_job(about.user, &job, mine); !begun) co_return begun.error();
-  const auto file = parts_.snapshots.download(mine.who, std::move(of), std::move(snapshot));
   auto facts = co_await write_file(*file, mine);
   co_return co_await parts_.publisher.finish_job(std::move(about), std::move(facts), mine, job);
 }

@@ -25,16 +25,18 @@ class snapshot_backups final : public snapshot_archive {
   };
   explicit snapshot_backups(const parts& given) : parts_(given), with_(given.with) {}
 
-  reply<precondition_op> save_all(tenant_context who, std::string collection, int deadline_ms) override;
+  reply<precondition_op> save_all(tenant_context who, std::string collection, tenant_id keeper,
+                                  int deadline_ms) override;
   reply<std::vector<archived_snapshot>> list(tenant_id owner, std::string collection) override;
   reply<void> restore(archived_snapshot saved, int deadline_ms) override;
   reply<void> remove(archived_snapshot saved) override;
   std::unique_ptr<snapshot_download> download(archived_snapshot saved) override;
 
  private:
-  reply<void> save(collection_record of, snapshot_record snapshot, std::int64_t until_us);
+  reply<void> save(tenant_context who, tenant_id keeper, collection_record of, snapshot_record snapshot,
+                   std::int64_t until_us);
   reply<void> check_quota(tenant_id owner);
-  reply<backup_record> make(backup_record about, collection_record of, snapshot_record snapshot, backup_work& mine);
+  reply<backup_record> make(backup_record about, std::unique_ptr<snapshot_download> file, backup_work& mine);
   reply<file_facts> write_file(snapshot_download& from, backup_work& mine);
 
   const parts parts_;

@@ -24,8 +24,9 @@ class snapshot_archive {
   using reply = boost::asio::awaitable<result<T>>;
   virtual ~snapshot_archive() = default;
 
-  /// Saves the collection's snapshots. Returns the condition that it still has exactly these.
-  virtual reply<precondition_op> save_all(tenant_context who, std::string collection, int deadline_ms) = 0;
+  /// Saves the collection's snapshots as those of `keeper`. Returns the condition that it still has exactly these.
+  virtual reply<precondition_op> save_all(tenant_context who, std::string collection, tenant_id keeper,
+                                          int deadline_ms) = 0;
   /// Of all collections that have had this name.
   virtual reply<std::vector<archived_snapshot>> list(tenant_id owner, std::string collection) = 0;
   /// Creates the collection, or replaces the one that has its name now.

@@ -13,7 +13,8 @@ reply<precondition_op> archive_snapshots(context& c, std::string name) {
   result<precondition_op> saved = failure(ec::conflict, "`backup.enabled` is off");
   if (auto* archive = c.db.archive()) {
     const int left_ms = c.scope.deadline_ms();
-    saved = co_await archive->save_all(c.scope.who(), name, left_ms - std::min(delete_ms, left_ms / 2));
+    saved = co_await archive->save_all(c.scope.who(), name, c.scope.who().tenant(),
+                                       left_ms - std::min(delete_ms, left_ms / 2));
   }
   if (saved) co_return saved;
   auto why = saved.error();

@@ -143,6 +143,7 @@ collection_copier::reply<collection_copier::sight> collection_copier::look_at(te
 }
 
 collection_copier::reply<void> collection_copier::hand_over(collection_move& move, const employer& by) {
+  const source_removal removal{node_, entries_, job_, by.archive, from_, from_.tenant()};
   for (int copies = 0;;) {
     if (const auto may = by.may_go_on(); !may) {
       // Nobody comes back for what was begun.
@@ -161,17 +162,16 @@ collection_copier::reply<void> collection_copier::hand_over(collection_move& mov
     } else {
       if (copies++ == copies_max)
         co_return failure(ec::conflict, "The collection was not transferred because it is written to continuously; suspend its tenant and retry");
-      auto check = [this, &source] { return check_has_no_snapshots(node_.kv, from_, source->record->config.name); };
-      if (const auto none = co_await run_blocking(node_.rt, check); !none) co_return none;
+      if (const auto kept = co_await removal.keep_snapshots(source->record->config.name); !kept) co_return kept.error();
       point_cursor points(source->view, *source->record);
       const auto copied = co_await copy_unless(source->last_seqs, points, *source->record, move, by);
       if (!copied && (copied.error().code == ec::precondition_failed || copied.error().code == ec::collection_not_found)) continue;
       if (!copied) co_return copied.error();
     }
-    const auto gone = co_await remove_source(node_, entries_, from_, *source->record, source->last_seqs);
+    const auto gone = co_await removal.remove(*source->record, source->last_seqs);
     if (!gone && gone.error().code == ec::collection_not_found) co_return result<void>();
     if (!gone && gone.error().code == ec::precondition_failed)
-      co_return failure(ec::conflict, "The collection was copied, but its source has got a snapshot and stays; delete the source, which keeps the snapshot");
+      co_return failure(ec::conflict, "The collection was copied, but its source stays. " + gone.error().message);
     if (gone || gone.error().code != ec::conflict) co_return gone;
   }
 }

@@ -18,6 +18,8 @@
 
 namespace waggle {
 
+class snapshot_archive;
+
 /// What passes by itself, or with this node: nothing is known about the collection then.
 bool is_about_the_node(ec code);
 
@@ -31,6 +33,8 @@ class collection_copier {
     std::function<reply<void>(const collection_move&)> write_down;
     /// Asked again and again: why the job has to end now.
     std::function<result<void>()> may_go_on;
+    /// For the snapshots of a source that goes. Null without backup.enabled.
+    snapshot_archive* archive = nullptr;
   };
 
   collection_copier(node_services& node, tenant_entries& entries, durable_job& job, tenant_context from, tenant_context to)

@@ -1,12 +1,10 @@
 #include "actors/transfer/migration_source.hpp"
 
 #include "actors/runtime/jobs.hpp"
-#include "actors/transfer/source_removal.hpp"
 #include "actors/transfer/stored_collection.hpp"
 #include "base/crypto.hpp"
 #include "storage/apply/keyspace.hpp"
 #include "storage/apply/records.hpp"
-#include "storage/log/operation.hpp"
 
 namespace waggle {
 namespace {
@@ -72,23 +70,22 @@ boost::asio::awaitable<result<std::string>> migration_digest(const node_services
   });
 }
 
-boost::asio::awaitable<result<void>> delete_migrated_source(const node_services& node, tenant_entries& entries,
-                                                            const durable_job& job, tenant_context owner,
+boost::asio::awaitable<result<void>> delete_migrated_source(const source_removal& removal,
                                                             const collection_move& move) {
+  const auto& node = removal.node;
+  const auto& owner = removal.owner;
   auto find = [&] { return find_stored(node.kv, owner, move.source); };
   const auto source = co_await run_blocking(node.rt, find);
   if (!source) co_return source.error();
   if (*source) {
-    const auto digest = co_await migration_digest(node, job, owner, **source);
+    const auto digest = co_await migration_digest(node, removal.job, owner, **source);
     if (!digest) co_return digest.error();
     if (*digest != move.digest)
       co_return failure(ec::conflict, "The collection was written to after it was copied; it is kept");
     const std::optional<std::uint64_t> any_version;
-    const auto dropped = co_await remove_source(node, entries, owner, **source, any_version);
+    const auto dropped = co_await removal.remove(**source, any_version);
     if (!dropped && dropped.error().code == ec::precondition_failed)
-      co_return failure(ec::conflict,
-                        "The collection has snapshots, which its copy lacks; it is kept. Restart the node in "
-                        "standalone mode to download or delete them");
+      co_return failure(ec::conflict, dropped.error().message + "; the collection is kept");
     if (!dropped) co_return dropped.error();
   }
   auto remove = [&] { return remove_source_files(node.data_dir / to_string(move.from) / to_string(move.source)); };

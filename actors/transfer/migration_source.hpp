@@ -5,6 +5,7 @@
 
 #include "actors/backup/tenant_entries.hpp"
 #include "actors/jobs/durable_job.hpp"
+#include "actors/transfer/source_removal.hpp"
 #include "storage/backup/migration_plan.hpp"
 
 namespace waggle {
@@ -12,9 +13,8 @@ namespace waggle {
 /// The `digest` of a migration's record. It leaves out points that expire, which may be gone by `finish`.
 boost::asio::awaitable<result<std::string>> migration_digest(const node_services& node, const durable_job& job,
                                                              tenant_context owner, const collection_record& of);
-/// Deletes the collection and its files. CONFLICT if it no longer has the digest of `move`.
-boost::asio::awaitable<result<void>> delete_migrated_source(const node_services& node, tenant_entries& entries,
-                                                            const durable_job& job, tenant_context owner,
-                                                            const collection_move& move);
+/// Deletes the collection and its files. CONFLICT if it no longer has the digest of `move`, or its snapshots cannot be
+/// kept.
+boost::asio::awaitable<result<void>> delete_migrated_source(const source_removal& removal, const collection_move& move);
 
 }  // namespace waggle

@@ -133,8 +133,8 @@ collection_copier::reply<void> collection_copier::change_owner(collection_move& 
   const auto label = unfinished_name(plan, move.source);
   auto measure = [&] { return measure_stored(node_.kv, from_, move.source); };
   const auto source = co_await run_blocking(node_.rt, measure);
-  auto check_snapshots = [&] { return check_has_no_snapshots(node_.kv, from_, move.name); };
-  if (const auto none = co_await run_blocking(node_.rt, check_snapshots); !none) co_return none;
+  const source_removal removal{node_, entries_, job_, by.archive, from_, from_.tenant()};
+  if (const auto kept = co_await removal.keep_snapshots(move.name); !kept) co_return kept.error();
   auto find = [&] { return find_stored(node_.kv, to_, label); };
   const auto begun = co_await run_blocking(node_.rt, find);
   if (!begun) co_return begun.error();
@@ -155,11 +155,10 @@ collection_copier::reply<void> collection_copier::change_owner(collection_move& 
     given = co_await copy_stored(source->last_seqs, *source, move, by, label);
   }
   if (given) {
-    const auto dropped = co_await remove_source(node_, entries_, from_, source->record, source->last_seqs);
+    const auto dropped = co_await removal.remove(source->record, source->last_seqs);
     if (dropped) co_return given;
     given = dropped.error();
-    if (given.error().code == ec::precondition_failed)
-      given = failure(ec::conflict, "The collection has got a snapshot while it was copied; delete that, and retry");
+    if (given.error().code == ec::precondition_failed) given = failure(ec::conflict, dropped.error().message);
     // Only a refusal proves that this entry has not deleted the source. Otherwise both stay.
     if (given.error().code != ec::conflict && given.error().code != ec::collection_not_found) co_return given;
   }

@@ -8,7 +8,6 @@
 #include "actors/client/refusal.hpp"
 #include "actors/jobs/job_output.hpp"
 #include "actors/runtime/jobs.hpp"
-#include "actors/transfer/source_removal.hpp"
 #include "base/log.hpp"
 #include "base/text_out.hpp"
 #include "base/uuid.hpp"
@@ -57,7 +56,7 @@ std::string name_at(std::int64_t now_ms) {
 }
 
 result<std::vector<collection_move>> moves_for(const node_services& node, const tenant_context& from, const std::optional<tenant_context>& to,
-                                               const quota_limits& limits, bool delete_source) {
+                                               const quota_limits& limits) {
   const auto view = tenant_view::take(node.kv, from, node.time.unix_ms());
   if (!view) return view.error();
   if (view->collections().size() > collections_max) return failure(ec::payload_too_large, "The tenant has more than 20000 collections, the limit of one clone, transfer or export");
@@ -74,11 +73,6 @@ result<std::vector<collection_move>> moves_for(const node_services& node, const 
     if (const auto taken = taken_name(source.record, target->names); !taken.empty()) {
       move.status = move_status::skipped;
       move.error = text_of(failure(ec::collection_already_exists, "The target tenant already has a collection '" + taken + "'"));
-      continue;
-    }
-    if (const auto none = delete_source ? check_has_no_snapshots(node.kv, from, move.name) : result<void>(); !none) {
-      move.status = move_status::failed;
-      move.error = text_of(none.error());
       continue;
     }
     auto& account = target->account;
@@ -182,7 +176,7 @@ tenant_copies::reply<copy_job> tenant_copies::plan(tenant_id from, copy_wish wis
     co_await std::move(waiting);
     if (!is_current()) co_return failure(ec::not_ready, "This node's replica of the target tenant lags; retry");
   }
-  auto look = [this, &source, &target, &limits, &wish] { return moves_for(with_.node, *source, target, limits.quota, wish.delete_source); };
+  auto look = [this, &source, &target, &limits] { return moves_for(with_.node, *source, target, limits.quota); };
   auto moves = co_await run_blocking(with_.node.rt, std::move(look));
   if (!moves) co_return moves.error();
   copy_job job;
@@ -339,7 +333,7 @@ tenant_copies::reply<void> tenant_copies::copy_one(durable_job& attempt, collect
     changes.push_back(put(copy_moves_space(now.from), now));
     co_return co_await with_.records.write(std::move(changes), false);
   };
-  const collection_copier::employer me{note, [this, &attempt, &job] { return may_go_on(attempt, job); }};
+  const collection_copier::employer me{note, [this, &attempt, &job] { return may_go_on(attempt, job); }, archive_};
   if (const auto may = may_go_on(attempt, job); !may && is_about_the_node(may.error().code)) co_return may;
   move.status = move_status::in_progress;
   result<void> done;

@@ -48,6 +48,8 @@ class tenant_copies {
   /// Where an export's files are.
   std::filesystem::path directory_of(const copy_job& job) const { return export_folder(with_.exports, job).path(); }
 
+  /// Before `start`.
+  void archive_snapshots_in(snapshot_archive& archive) { archive_ = &archive; }
   void start();
 
  private:
@@ -75,6 +77,7 @@ class tenant_copies {
   metric_family& ended_;
   tenant_entries entries_;
   const job_body body_ = [this](durable_job& attempt) { return run_job(attempt); };
+  snapshot_archive* archive_ = nullptr;
 };
 
 /// Code and sentence, for people.

@@ -222,7 +222,7 @@ tenant_migration::reply<void> tenant_migration::change_owner(durable_job& attemp
   if (!to) co_return to.error();
   tenant_entries entries(node_, book_, limits_, attempt.stop_flag());
   collection_copier copier(node_, entries, attempt, *from, *to);
-  const collection_copier::employer me{record_nothing, until_stopped(attempt)};
+  const collection_copier::employer me{record_nothing, until_stopped(attempt), archive_};
   if (const auto given = co_await copier.change_owner(move, me); !given) co_return given;
   auto look = [this, &to, &move]() -> result<collection_summary> {
     auto record = find_stored(node_.kv, *to, move.copy);
@@ -315,7 +315,9 @@ tenant_migration::reply<void> tenant_migration::work_on_one(durable_job& attempt
   } else {
     if (!copied || move.source_deleted) co_return done;
     tenant_entries entries(node_, book_, attempt.stop_flag());
-    done = co_await delete_migrated_source(node_, entries, attempt, from, move);
+    // The implicit tenant cannot be reached any more, so the snapshots go to the new owner.
+    const source_removal removal{node_, entries, attempt, archive_, from, move.owner};
+    done = co_await delete_migrated_source(removal, move);
     move.source_deleted = done.has_value();
   }
   // A source that has changed is kept, and that is the end of it.

@@ -51,6 +51,8 @@ class tenant_migration {
   /// was written to meanwhile; DEADLINE_EXCEEDED: it goes on.
   reply<collection_summary> hand_over(collection_move move, int deadline_ms);
 
+  /// Before `start`.
+  void archive_snapshots_in(snapshot_archive& archive) { archive_ = &archive; }
   /// Goes on with what was interrupted.
   void start();
 
@@ -80,6 +82,7 @@ class tenant_migration {
   const standing_book& standings_;
   job_supervisor& jobs_;
   const tenant_grants& grants_;
+  snapshot_archive* archive_ = nullptr;
 };
 
 }  // namespace waggle

@@ -160,7 +160,7 @@ def snapshots(tenant):
     saved, name = tenant.points_version, Qdrant(tenant.client()).ok("POST", "/collections/docs/snapshots")["name"]
     acted = yield
     api = Qdrant(tenant.client())
-    if acted & {"erasure", "transfer"}:
+    if "erasure" in acted:
         assert api.ok("GET", "/collections/docs/snapshots") == []
         return
     api.ok("PUT", "/collections/docs/snapshots/recover", {"location": name})
@@ -243,10 +243,6 @@ def clone(tenant):
 def transfer(tenant):
     yield
     target = Tenant(tenant.deployment, tenant.features)
-    for snapshot in tenant.client().ok("GET", "/collections/docs/snapshots")["snapshots"]:
-        body = {"migration_type": "transfer_ownership", "target_tenant_id": target.id, "dry_run": True}
-        assert "has snapshots" in tenant.deployment.operator().post(f"/hub/tenant/{tenant.id}/migrate", body).text
-        tenant.client().ok("DELETE", f"/collections/docs/snapshots/{snapshot['id']}")
     migrate(tenant, "transfer_ownership", target_tenant_id=target.id)
     tenant.check(target.client())
     tenant.check_empty()

@@ -47,15 +47,25 @@ def test_it_changes_hands_with_all_it_has(world):
     assert content(world.client("acme")) == before
 
 
-def test_a_collection_with_snapshots_stays(world):
+def test_snapshots_stay_with_the_former_owner(world):
+    acme, birch = world.client("acme"), world.client("birch")
+    fill(acme, 5)
+    snapshot = acme.ok("POST", "/collections/docs/snapshot")["id"]
+    assert give(world, "docs", "birch").status == 200
+    assert birch.ok("GET", "/collections/docs/snapshots")["snapshots"] == []
+    acme.ok("POST", f"/collections/docs/snapshots/{snapshot}/restore")
+    assert content(acme) == content(birch)
+
+
+def test_it_stays_if_its_snapshots_cannot_be_kept(start_world):
+    world = start_world(**{"backup.enabled": "false"})
     acme = world.client("acme")
     fill(acme, 5)
-    snapshot = "/collections/docs/snapshots/" + acme.ok("POST", "/collections/docs/snapshot")["id"]
+    snapshot = acme.ok("POST", "/collections/docs/snapshot")["id"]
     refused = give(world, "docs", "birch")
-    assert refused.status == 409 and "snapshots" in refused.text, refused
+    assert refused.status == 409 and "backup.enabled" in refused.text, refused
     assert world.client("birch").ok("GET", "/collections")["total"] == 0
-    acme.ok("POST", f"{snapshot}/restore")
-    acme.ok("DELETE", snapshot)
+    acme.ok("DELETE", f"/collections/docs/snapshots/{snapshot}")
     assert give(world, "docs", "birch").status == 200
 
 

@@ -353,16 +353,15 @@ def test_the_command_line(world):
     assert told.returncode == 0 and names(world.client("acme")) == set(), told
 
 
-def test_a_transfer_leaves_out_a_collection_with_snapshots(world):
+@pytest.mark.parametrize("backups", [True, False])
+def test_a_transfer_loses_no_snapshot(start_world, backups):
+    world = start_world(**{"backup.enabled": str(backups).lower()})
     acme, birch = world.client("acme"), world.client("birch")
     for name in ("docs", "plain"):
         fill(acme, 5, name)
-    snapshot = acme.ok("POST", "/collections/docs/snapshot")["id"]
-    assert statuses(ask(world, "transfer_ownership", dry_run=True)) == {"docs": "failed", "plain": "pending"}
+    before, snapshot = content(acme), acme.ok("POST", "/collections/docs/snapshot")["id"]
     told = ask(world, "transfer_ownership")
-    assert statuses(told) == {"docs": "failed", "plain": "completed"} and "snapshots" in told.text
-    assert (told.json()["success"], names(acme), names(birch)) == (False, {"docs"}, {"plain"})
-    assert statuses(ask(world)) == {"docs": "completed"}
-    acme.ok("DELETE", "/collections/docs")
+    assert statuses(told) == {"docs": "completed" if backups else "failed", "plain": "completed"}
+    assert (names(acme), names(birch)) == ((set(), {"docs", "plain"}) if backups else ({"docs"}, {"plain"}))
     acme.ok("POST", f"/collections/docs/snapshots/{snapshot}/restore")
-    assert content(acme) == content(birch)
+    assert content(acme) == before

@@ -80,23 +80,26 @@ def test_an_earlier_data_directory_is_given_to_a_tenant(earlier, make_node):
         key = hub.key(world.users["birch"], "ADMIN", key="hh_admin_" + "o" * 40, scope="operator")["key"]
         endpoint = f"http://127.0.0.1:{node.port}"
 
-        def run(*words, code=0):
+        def run(*words):
             told = subprocess.run([built("tools/wagglectl/wagglectl"), "--endpoint", endpoint, "--output", "json", *words],
                                   capture_output=True, text=True, env={"WAGGLE_TOKEN": key})
-            assert told.returncode == code, told
+            assert told.returncode == 0, told
             return json.loads(told.stdout)
 
         assert {c["name"] for c in run("migrate", "scan")["collections"]} == set(before)
-        for ending, code in (("rollback", 0), ("finish", 1)):
+        for ending in (["rollback", "--yes"], ["finish", "--yes"]):
             assert world.client("acme").ok("GET", "/collections")["total"] == 0
             plan = run("migrate", "plan", "--default-owner", world.users["acme"])["id"]
             assert run("migrate", "execute", plan)["succeeded"] == 3
-            run("migrate", ending, plan, "--yes", code=code)
-        assert [(c["name"], c["snapshots"]) for c in run("migrate", "scan")["collections"]] == [("docs", 1)]
+            run("migrate", *ending, plan)
+        assert run("migrate", "scan")["collections"] == []
         node.restart()
         client = world.client("acme")
         assert look(client) == before and world.client("birch").ok("GET", "/collections")["total"] == 0
         assert client.ok("POST", "/collections/texts/search/text", {"query": "danc*"})["results"][0]["id"] == "t1"
+        (snapshot,) = client.ok("GET", "/collections/docs/snapshots")["snapshots"]
+        client.ok("POST", f"/collections/docs/snapshots/{snapshot['id']}/restore")
+        assert client.ok("GET", "/collections/docs")["vector_count"] == 199
         assert node.stop() == 0
         held = {t["tenant_id"]: t["account"]["vectors"] for t in run("usage", "--data-dir", str(node.data_dir))["tenants"]}
         assert held[world.users["acme"]] == sum(held.values()) == 302

@@ -40,6 +40,8 @@ result<void> node::open_backups() {
       std::bind_front(&ended_points::spare, tenancy_->expiry.get())});
   auto* backups = tenancy_->backups.get();
   data_->db->archive_snapshots_in(backups->archive);
+  tenancy_->migration->archive_snapshots_in(backups->archive);
+  if (tenancy_->copies) tenancy_->copies->archive_snapshots_in(backups->archive);
   if (card_) cluster_->listener->answer_about_backups(std::bind_front(&backup_service::answer, backups));
   if (tenancy_->s3) state_.bucket_failing = [backups] { return backups->offsite.bucket_failures() > 0; };
   tenancy_->keeper->end_backups_by(std::bind_front(&backup_service::end_all, backups));

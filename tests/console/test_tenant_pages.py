@@ -46,7 +46,7 @@ def test_collections_and_points_on_an_open_node(node):
     client = node.client()
     articles = add_articles(client, 60)
     exact = '{"big":18446744073709551614,"ratio":1.0,"note":"old"}'
-    client.ok("PUT", "/collections/articles/vectors/7", '{"payload":' + exact + "}")
+    client.ok("PUT", "/collections/articles/vectors/7", '{"payload":' + exact[:-1] + ',"content":null}}')
     music = sum(point["payload"]["topic"] == "music" for point in articles)
     browse("tenant.collectionsAndPoints", node, music=music)
     assert exact.replace("old", "new") in client.get("/collections/articles/vectors/7").text

@@ -33,6 +33,9 @@ export async function fromFolderToPassages(ui, { handbook, modelSwitch, markup, 
   await ui.open();
   await ui.click("New collection");
   await ui.fill("Name", "docs");
+  await ui.showsText(/None: word hashes/);
+  assert.equal(await page.getByLabel("Embedding model").inputValue(), "small");
+  await ui.choose("Embedding model", "None: words alone");
   await ui.fill("Dimension", "3");
   await ui.choose("Embedding model", "small");
   assert(await page.getByLabel("Dimension").isDisabled());

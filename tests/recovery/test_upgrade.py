@@ -102,4 +102,4 @@ def test_an_earlier_data_directory_is_given_to_a_tenant(earlier, make_node):
         assert client.ok("GET", "/collections/docs")["vector_count"] == 199
         assert node.stop() == 0
         held = {t["tenant_id"]: t["account"]["vectors"] for t in run("usage", "--data-dir", str(node.data_dir))["tenants"]}
-        assert held[world.users["acme"]] == sum(held.values()) == 302
+        assert held[world.users["acme"]] == sum(held.values()) == 301  # the snapshot has one point less

@@ -119,7 +119,7 @@ class Run:
             near = client.ok("POST", f"/collections/{name}/search", {"vector": vector, "limit": 5})
             assert {r["id"] for r in near["results"]} <= set(collection.ids)
             if "content" in payload and payload.get("chunk_index", 0) == 0:
-                word = f"w{payload['n']}"  # begins this text and no other
+                word = payload["content"].split()[0]  # begins this text and no other
                 text = client.ok("POST", f"/collections/{name}/search/text", {"query": word, "limit": 1})
                 assert [r["id"] for r in text["results"]] == [probe], f"{name}: {word!r} finds {text['results']}"
 

@@ -15,7 +15,14 @@ namespace waggle::format_gate {
 inline constexpr std::uint32_t release_0_1 = 10;
 inline constexpr std::uint32_t release_0_2 = 17;
 inline constexpr std::uint32_t release_0_3 = 19;
-inline constexpr std::uint32_t newest = release_0_3;
+inline constexpr std::uint32_t release_0_4 = 20;
+
+/// What this program writes once its upgrade is finalized.
+inline constexpr std::uint32_t newest = release_0_4;
+/// The oldest version that it writes, and that a peer may speak. Older data is raised to it when it is opened.
+inline constexpr std::uint32_t oldest = release_0_3;
+/// For messages: the releases of those two.
+inline constexpr std::string_view newest_release = "0.4.0", oldest_release = "0.3.0";
 
 /// Set when a data directory is opened and when an upgrade is finalized.
 inline std::atomic<std::uint32_t>& active_version() {

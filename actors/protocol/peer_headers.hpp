@@ -20,7 +20,7 @@ inline constexpr std::uint32_t graph_since = 15;
 inline constexpr std::uint32_t quota_refusals_since = 16;
 inline constexpr std::uint32_t whole_outcomes_since = 17;
 inline constexpr std::uint32_t graph_overrides_since = 18, erased_backups_since = 18;
-inline constexpr std::uint32_t speaks = 19;
+inline constexpr std::uint32_t speaks = 20;
 
 // From a client they are nothing, and are not passed on.
 /// raft | raft-chunk | propose | join | fetch | state | shown | ready | awake | news | roll | audit | digest | copy | backup | move | shard | segments | damage | yield | moved | removed | version; none: a client's request

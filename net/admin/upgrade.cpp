@@ -16,10 +16,10 @@ http_response upgrade_response(const upgrade_status& status) {
   json_writer w(out);
   w.begin_object().member("state", status.phase).member("held", status.held);
   w.member("active_protocol", status.active).member("node_protocol", format_gate::newest).key("rollback_to");
-  if (status.active > format_gate::release_0_2)
+  if (status.active >= format_gate::newest)
     w.null();
   else
-    w.value(status.active > format_gate::release_0_1 ? "0.2.0" : "0.1.0");
+    w.value(format_gate::oldest_release);
   w.key("finalize_at");
   if (status.due_ms == 0)
     w.null();

@@ -44,6 +44,7 @@ struct quota_refusal {
 struct write_outcome {
   log_index index;
   ec code = ec::ok;  ///< not ok: nothing was written
+  failure_reason reason = failure_reason::none;
   std::string message;
   std::uint64_t inserted = 0;
   std::uint64_t updated = 0;

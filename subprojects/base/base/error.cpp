@@ -103,15 +103,36 @@ static_assert(in_order(), "the table lists every code in the enum's order");
 
 const error_info& info(ec code) { return table[static_cast<std::size_t>(code)]; }
 
-failure failure::validation(std::string_view field, std::string_view reason) {
+// Nodes of 0.3.0 compare these sentences, so they stay as they are while such a node may be a peer.
+std::string_view sentence_of(failure_reason reason) {
+  using enum failure_reason;
+  switch (reason) {
+    case no_leader: return "The replication group has no leader; retry";
+    case stale_selection: return "The collection's points have moved to new shards; repeat the request";
+    case snapshot_task_running: return "The collection is busy with a snapshot, a restore or a large write by filter; retry";
+    case staged_write_running: return "The collection is busy with a large write; retry";
+    case stale_graph_commit: return "The graph has changed since it was read";
+    case collection_offloaded: return "The collection is being offloaded or onloaded; retry";
+    case segment_under_repair: return "A file of the collection is damaged and is being repaired; retry";
+    default: return {};
+  }
+}
+
+failure_reason reason_in_released_text(std::string_view text) {
+  for (int n = 1; n <= static_cast<int>(failure_reason::segment_under_repair); ++n)
+    if (const auto reason = static_cast<failure_reason>(n); text == sentence_of(reason)) return reason;
+  return failure_reason::none;
+}
+
+failure failure::validation(std::string_view field, std::string_view problem, failure_reason reason) {
   std::string details = "{\"field\":";
   append_json_string(details, field);
   details += ",\"reason\":";
-  append_json_string(details, reason);
+  append_json_string(details, problem);
   details += '}';
-  std::string message;
-  message.append(field).append(": ").append(reason);
-  return failure(ec::validation_error, std::move(message), std::move(details));
+  failure why(ec::validation_error, reason, std::string(field).append(": ").append(problem));
+  why.details = std::move(details);
+  return why;
 }
 
 void throw_exception_from_error(const failure& f, const boost::source_location&) {

@@ -2,6 +2,7 @@
 // The one error vocabulary: `ec` codes, `failure`, `result<T>`, and the table that maps a code to HTTP and a stable name.
 // Contract README §7. Pure values; any thread.
 #include <boost/system/result.hpp>
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <system_error>
@@ -114,11 +115,48 @@ struct error_info {
 /// Total: every `ec` has a row.
 const error_info& info(ec code);
 
+/// What code may branch on where the `ec` is too coarse. A message is for people only. Peers exchange these numbers, so
+/// what is new comes last.
+enum class failure_reason : std::uint8_t {
+  none,
+  // These have one sentence each, `sentence_of`.
+  no_leader,
+  stale_selection,  ///< a cutover has given new versions to the points that a write selected
+  snapshot_task_running,
+  staged_write_running,
+  stale_graph_commit,
+  collection_offloaded,
+  segment_under_repair,
+  // These are worded where they arise.
+  store_damaged,
+  wrong_backup_key,
+  response_too_large,
+  provider_rejection,  ///< sending the same texts again would not help
+  no_texts,
+  member_missing,
+  empty_condition,
+  slice_out_of_range,
+  unknown_vector,
+  empty_vector,
+  uneven_multivector,
+  repeated_sparse_index,
+  uneven_sparse_vector,
+  unprocessable,     ///< Qdrant's 422, in its words
+  beyond_rate_limit,  ///< the request costs more than a whole period allows
+  lists_fields,       ///< the message ends with the fields that an import's options may name
+  count_
+};
+/// Empty for a reason without a sentence of its own.
+std::string_view sentence_of(failure_reason reason);
+/// Release 0.3.0 sends and stores no reason, and tells them by their sentences. Only decoders may call this.
+failure_reason reason_in_released_text(std::string_view text);
+
 /// Why something did not happen. `message` is safe to show to the client; `details` is a JSON object or empty;
 /// `extra_members` are JSON members of the error body without braces ("\"usage\":3"), or empty; `log_text` goes to the log
 /// only.
 struct failure {
   ec code = ec::internal_error;
+  failure_reason reason = failure_reason::none;
   std::string message;
   std::string details;
   std::string extra_members;
@@ -129,13 +167,15 @@ struct failure {
   explicit failure(ec c) : code(c), message(info(c).text) {}
   failure(ec c, std::string m) : code(c), message(std::move(m)) {}
   failure(ec c, std::string m, std::string d) : code(c), message(std::move(m)), details(std::move(d)) {}
+  failure(ec c, failure_reason r) : code(c), reason(r), message(sentence_of(r)) {}
+  failure(ec c, failure_reason r, std::string m) : code(c), reason(r), message(std::move(m)) {}
   static failure internal(std::string log) {
     failure f(ec::internal_error);
     f.log_text = std::move(log);
     return f;
   }
   /// 400 VALIDATION_ERROR with details{field,reason}.
-  static failure validation(std::string_view field, std::string_view reason);
+  static failure validation(std::string_view field, std::string_view problem, failure_reason reason = failure_reason::none);
 };
 
 [[noreturn]] void throw_exception_from_error(const failure& f, const boost::source_location& where);

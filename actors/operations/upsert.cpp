@@ -137,22 +137,25 @@ bool has_client_vector(const upsert_item& item) {
   return p != nullptr && !p->vector.empty();
 }
 
-failure text_needs_vector(const point_upsert& change) {
-  const auto text =
-      std::ranges::find_if(change.items, [](const auto& item) { return std::holds_alternative<text_item>(item); });
-  auto why = failure::validation("vector",
-                                 "is required beside `text`: other points have vectors of your own, and the collection "
-                                 "has no embedding model to make a comparable one");
-  return rest::about_point(std::move(why), static_cast<std::size_t>(text - change.items.begin()), change.items.size());
+/// Texts without a vector fail the request, or each by itself. Otherwise false, because none is left to embed.
+result<bool> refuse_bare_texts(failure_mode mode, point_upsert& change) {
+  const auto why = failure::validation("vector",
+                                       "is required beside `text`: other points have vectors of your own, and the "
+                                       "collection has no embedding model to make a comparable one");
+  for (auto& item : change.items)
+    if (std::holds_alternative<text_item>(item)) item = why;
+  if (auto fits = fit_items(mode, change, nullptr); !fits) return fits.error();
+  return false;
 }
 
-/// Whether the texts get vectors. Among a client's own, the route that takes vectors too asks for them.
+/// Whether the texts get vectors. Among a client's own, an all-or-nothing write to `/points` asks for them.
 reply<bool> decide_embedding(write_run& run, point_upsert& change, const collection_config& config) {
+  const auto mode = run.request.on_failure;
   if (!run.reader && config.embedding_provider != "bm25")
     co_return run.c.db.providers().is_remote(config.embedding_provider);
   auto source = run.reader ? known_vector_source(run.reader->record()) : vector_origin::automatic;
   const bool is_open = source == vector_origin::automatic;
-  if (is_open && std::ranges::any_of(change.items, has_client_vector)) co_return text_needs_vector(change);
+  if (is_open && std::ranges::any_of(change.items, has_client_vector)) co_return refuse_bare_texts(mode, change);
   if (is_open && run.reader) {
     const auto found = co_await find_vector_source(run.c, *run.reader);
     if (!found) co_return found.error();
@@ -162,7 +165,7 @@ reply<bool> decide_embedding(write_run& run, point_upsert& change, const collect
     co_return check_has_default_vector(config).error();
   if (source != vector_origin::client) co_return embeds_texts(source);
   if (!embeds_nothing(run.reader->record())) {
-    if (change.needs_collection) co_return text_needs_vector(change);
+    if (change.needs_collection && mode == failure_mode::whole) co_return refuse_bare_texts(mode, change);
     if (const auto noted = co_await note_vector_source(run.c, *run.reader, source); !noted) co_return noted.error();
     const auto texts = text_rows_of(change);
     for (auto* p : texts.points)

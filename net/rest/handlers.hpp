@@ -86,6 +86,7 @@ answer search_in(handler_context& c);
 answer search_text(handler_context& c);
 answer search_hybrid(handler_context& c);
 answer batch_search(handler_context& c);
+answer query_batch(handler_context& c);
 answer explain_search(handler_context& c);
 answer search_by_file(handler_context& c);
 answer multi_collection_search(handler_context& c);

@@ -19,6 +19,13 @@ std::string first_item_error(std::string_view report, ec code) {
 
 }  // namespace
 
+void begin_item(json_writer& w, std::size_t index, ec code, const std::string& error) {
+  w.begin_object().member("index", index).member("status", code == ec::ok ? "ok" : "error");
+  if (code == ec::ok) return;
+  const auto shown = shown_to_clients(failure(code, error));
+  w.member("code", info(shown.code).name).member("error", shown.message);
+}
+
 http_response item_report(handler_context& c, std::string body) {
   const auto code = c.scope.seen().batch_outcome.value_or(ec::ok);
   if (code == ec::ok) return json_response(std::move(body));

@@ -11,14 +11,18 @@ inline std::vector<named_schema> with_main_schemas(std::span<const named_schema>
   std::vector<named_schema> all{
       {"NewPoint",
        "{id?: Id, vector|data?: [number], embedding?: [number], text?: string, payload|metadata?: object | null, "
-       "sparse?: SparseVector, named_vectors?: object, expires_at?: integer | null}"},
+       "sparse?: SparseVector, named_vectors?: object, expires_at?: integer | null, "
+       "auto_chunk?: boolean, chunk_size?: integer, chunk_overlap?: integer}"},
       {"Upsert",
        "{points?: [NewPoint], batch?: {ids: [Id], vectors: [[number]], payloads?: [object | null]}, "
-       "auto_chunk?: boolean, chunk_size?: integer, chunk_overlap?: integer}"},
+       "continue_on_error?: boolean, auto_chunk?: boolean, chunk_size?: integer, chunk_overlap?: integer}"},
       {"Upserted",
        "{status: string, operation_id: integer, inserted: integer, updated: integer, collection: string, "
        "result: {status: string, operation_id: integer}, time: number, ids?: [string], "
-       "created_collection?: CreatedCollection}"},
+       "created_collection?: CreatedCollection, failed?: integer, results?: [PointResult]}"},
+      {"PointResult",
+       "{index: integer, status: \"ok\" | \"error\", id?: string, chunk_ids?: [string], code?: string, "
+       "error?: string}"},
       {"Query",
        "{text?: string, vector?: AnyVector, using?: string, sparse?: SparseVector, sparse_using?: string, "
        "mode?: QueryMode, alpha?: number, filter?: Filter, limit?: integer, offset?: integer, threshold?: number, "
@@ -29,6 +33,9 @@ inline std::vector<named_schema> with_main_schemas(std::span<const named_schema>
        "{id: string, score: number, group?: any, payload?: object, vector?: [number], named_vectors?: object, "
        "distance?: number}"},
       {"Queried", "{results: [QueryHit], mode: QueryMode, duration_ms: number}"},
+      {"QueryResult",
+       "{index: integer, status: \"ok\" | \"error\", results?: [QueryHit], mode?: QueryMode, code?: string, "
+       "error?: string}"},
       {"Rerank", "{provider?: string, candidates?: integer, field?: string, query?: string}"},
   };
   all.insert(all.end(), others.begin(), others.end());

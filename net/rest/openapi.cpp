@@ -143,7 +143,7 @@ void write_operation(json_writer& w, const route& r) {
     write_content(w, schema.begun, "");
     w.end_object();
   }
-  constexpr std::string_view item_reports[] = {"Batch", "VectorizerBatch", "Transferred", "{documents: [DocumentPut]}"};
+  constexpr std::string_view item_reports[] = {"Upserted", "Batch", "VectorizerBatch", "Transferred", "{documents: [DocumentPut]}"};
   if (r.function == "batch_search" || std::ranges::count(item_reports, schema.answer) != 0) {
     w.key("422").begin_object().member("description", "No item has succeeded");
     write_content(w, schema.answer, "");

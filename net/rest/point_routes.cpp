@@ -1,4 +1,6 @@
 // The native routes that get, upsert, update and delete points.
+#include <algorithm>
+
 #include "actors/documents/documents.hpp"
 #include "actors/operations/point_reads.hpp"
 #include "actors/operations/write.hpp"
@@ -14,14 +16,31 @@
 namespace waggle::rest {
 namespace {
 
-std::string write_upserted(const finished_write& finished, double seconds) {
+void write_point_results(call_context& scope, json_writer& w, const ops::write_result& done,
+                         const std::vector<std::string>& given_ids) {
+  w.begin_array();
+  for (std::size_t index = 0; index < done.items.size(); ++index) {
+    const auto& item = done.items[index];
+    scope.saw_batch_item(item.code);
+    begin_item(w, index, item.code, item.error);
+    if (const auto& id = item.code == ec::ok ? item.id : given_ids[index]; !id.empty()) w.member("id", id);
+    if (item.code == ec::ok && item.chunked) w.member("chunk_ids", item.point_ids);
+    w.end_object();
+  }
+  w.end_array();
+}
+
+std::string write_upserted(call_context& scope, const finished_write& finished, double seconds) {
   const auto& done = finished.done;
+  const auto failed = done.items.size() - std::ranges::count(done.items, ec::ok, &ops::batch_item::code);
   std::string out;
   json_writer w(out);
-  w.begin_object().member("status", "acknowledged").member("operation_id", done.operation_id);
+  w.begin_object().member("status", failed == 0 ? "acknowledged" : "partial").member("operation_id", done.operation_id);
   w.member("inserted", done.inserted).member("updated", done.updated).member("collection", finished.collection);
   w.key("result").begin_object().member("status", "completed").member("operation_id", done.operation_id).end_object();
-  if (finished.had_texts_or_fresh_ids) {
+  if (finished.given_ids) {
+    write_point_results(scope, w.member("failed", failed).key("results"), done, *finished.given_ids);
+  } else if (finished.had_texts_or_fresh_ids) {
     w.key("ids").begin_array();
     for (const auto& item : done.items) w.value(item.id);
     w.end_array();
@@ -53,7 +72,7 @@ std::string write_finished(call_context& scope, write_form form, const finished_
   const auto& done = finished.done;
   const auto& name = finished.collection;
   switch (form) {
-    case write_form::points: return write_upserted(finished, watch.seconds());
+    case write_form::points: return write_upserted(scope, finished, watch.seconds());
     case write_form::vectors: return write_batch(scope, done, name, "insert", "inserted", watch.ms());
     case write_form::text: return write_one_text(name, done);
     case write_form::texts: return write_batch(scope, done, name, "insert", "inserted", watch.ms(), "client_id");

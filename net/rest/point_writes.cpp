@@ -71,6 +71,7 @@ ops::reply<finished_write> write_body(handler_context& c, write_form form, const
     auto name = collection != nullptr ? result<std::string>(*collection) : collection_of(c, body->root());
     if (!name) return name.error();
     finished.collection = std::move(*name);
+    finished.given_ids = ids_to_report(form, body->root());
     if (!needs_provider_chunking(c, form, body->root())) return read_write(form, body->root(), settings_for(c));
     undecoded = std::move(*body);
     return ops::write_request();

@@ -14,6 +14,7 @@ struct finished_write {
   std::string collection;
   ops::write_result done;
   bool had_texts_or_fresh_ids = false;
+  std::optional<std::vector<std::string>> given_ids;  ///< see `ids_to_report`
 };
 /// The same for the request's own body. Without a `collection`, the body names it (`collection_of`).
 ops::reply<finished_write> write_body(handler_context& c, write_form form, const std::string* collection = nullptr);

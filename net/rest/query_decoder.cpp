@@ -105,6 +105,11 @@ result<ops::search_request> read_query(json_members body, std::size_t limit_max)
   return request;
 }
 
+result<ops::search_request> read_listed_query(json_value element, std::size_t limit_max) {
+  const decoder fields(element, "queries", R"({"text": "..."})");
+  return fields.failed() ? fields.fault() : read_query(element, limit_max);
+}
+
 std::string_view function_of_query(const ops::search_request& request) {
   if (request.mode == ops::search_mode::hybrid) return "search_hybrid";
   return request.vector || request.text.empty() ? "search" : "search_semantic";

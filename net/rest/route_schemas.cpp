@@ -210,6 +210,7 @@ constexpr route_schema schemas[] = {
     {"POST /embed", "{embedding: [number], text: string, dimension: integer, model: string}", embedding_request, ""},
     // search
     {"POST /collections/{name}/query", "Queried", "Query", ""},
+    {"POST /collections/{name}/query/batch", "{results: [QueryResult], failed: integer, duration_ms: number}", "{queries: [Query]}", ""},
     {"POST /search", "Found", "{collection: string, vector|query_vector|embedding: AnyVector, using?: string, rerank?: boolean | Rerank," WAGGLE_SEARCHING "}", ""},
     {"POST /collections/{name}/search", "Found", "VectorSearch", ""},
     {"POST /collections/{name}/search/text", "Found", "TextSearch", ""},

@@ -69,9 +69,9 @@ constinit const route_group<handler_context> data_routes = {
      R"({"collection":"docs","vectors":[{"id":"v1","embedding":[0.1,0.2,0.3,0.4],"payload":{"kind":"a"}}]})"},
     {"POST", "/collections/{name}/vectors", needs::write, "insert_vectors", insert_vectors_into, "Insert vectors",
      R"({"vectors":[{"id":"v2","vector":[0.4,0.3,0.2,0.1]}]})"},
-    {"POST", "/collections/{name}/points", needs::write, "insert_vectors", upsert_points, "Upsert points (Qdrant body)",
+    {"POST", "/collections/{name}/points", needs::write, "insert_vectors", upsert_points, "Upsert vectors and texts",
      R"({"points":[{"id":1,"vector":[0.9,0.1,0.1,0.1],"payload":{"kind":"b"}}]})"},
-    {"PUT", "/collections/{name}/points", needs::write, "insert_vectors", upsert_points, "Upsert points (Qdrant body)",
+    {"PUT", "/collections/{name}/points", needs::write, "insert_vectors", upsert_points, "Upsert vectors and texts",
      R"({"points":[{"id":2,"vector":[0.1,0.9,0.1,0.1]}]})"},
     // vectors
     {"GET", "/collections/{name}/vectors", needs::read, "list_vectors", list_vectors, "Page through the points by id", ""},
@@ -102,6 +102,8 @@ constinit const route_group<handler_context> data_routes = {
     // search
     {"POST", "/collections/{name}/query", needs::read, "search", query_collection,
      "Search by text, by vector or by both; rerank, diversify and group", R"({"vector":[0.1,0.2,0.3,0.4],"limit":5})"},
+    {"POST", "/collections/{name}/query/batch", needs::read, "batch_search", query_batch, "Run several queries, each with its own result",
+     R"({"queries":[{"vector":[0.1,0.2,0.3,0.4],"limit":5},{"vector":[0.4,0.3,0.2,0.1]}]})"},
     {"POST", "/search", needs::read, "search", search, "Search by vector",
      R"({"collection":"docs","vector":[0.1,0.2,0.3,0.4],"limit":3})"},
     {"POST", "/collections/{name}/search", needs::read, "search", search_in, "Search by vector",

@@ -249,15 +249,14 @@ result<search_request> read_batch_query(json_value element, std::size_t limit_ma
   return unless_failed(fields, request);
 }
 
-result<ops::search_batch> read_search_batch(json_members body, std::size_t limit_max, bool vectors_by_default) {
+result<ops::search_batch> read_search_batch(json_members body, std::size_t limit_max, batch_item_reader read) {
   decoder fields(body);
   const auto queries = fields.array({"queries"});
   if (queries.size() > limits::batch_search_queries_max) fields.refuse("queries", "holds more than 100 queries");
   if (fields.failed()) return fields.fault();
   ops::search_batch batch;
   batch.reserve(queries.size());
-  for (const auto element : queries.as_array())
-    batch.push_back(read_batch_query(json_value(element), limit_max, vectors_by_default));
+  for (const auto element : queries.as_array()) batch.push_back(read(json_value(element), limit_max));
   return batch;
 }
 

@@ -7,6 +7,8 @@ namespace waggle::rest {
 
 /// POST /collections/{name}/query. Unknown members are left to the route's shape.
 result<ops::search_request> read_query(json_members body, std::size_t limit_max);
+/// The same for an element of `queries`.
+result<ops::search_request> read_listed_query(json_value element, std::size_t limit_max);
 /// The function that a key's list must have for that request; it may be `search` itself.
 std::string_view function_of_query(const ops::search_request& request);
 
@@ -17,7 +19,9 @@ result<ops::search_request> read_file_search(json_members body, std::size_t limi
 result<ops::search_request> read_explained_search(json_members body, std::size_t limit_max);
 /// One element of `queries`.
 result<ops::search_request> read_batch_query(json_value element, std::size_t limit_max, bool vectors_by_default = true);
-result<ops::search_batch> read_search_batch(json_members body, std::size_t limit_max, bool vectors_by_default = true);
+using batch_item_reader = result<ops::search_request> (*)(json_value element, std::size_t limit_max);
+/// The list `queries`, of any batch of searches.
+result<ops::search_batch> read_search_batch(json_members body, std::size_t limit_max, batch_item_reader read);
 
 result<ops::multi_search> read_multi_search(json_members body, std::size_t limit_max);
 result<ops::expanded_search> read_intelligent_search(json_members body, std::size_t limit_max);

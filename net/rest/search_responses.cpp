@@ -2,6 +2,7 @@
 
 #include "base/clock.hpp"
 #include "base/time_slice.hpp"
+#include "net/rest/item_report.hpp"
 #include "net/rest/search_decoders.hpp"
 #include "net/rest/shapes.hpp"
 
@@ -136,13 +137,22 @@ result<std::string> write_explain(call_context& scope, const ops::search_result&
 }
 
 result<void> batch_response::add(std::size_t index, const result<ops::search_result>& found) {
-  rows_.begin_object().member("index", index).member("status", found ? "ok" : "error");
   if (!found) {
     errors_.push_back(found.error().message);
-    rows_.member("error", errors_.back()).end_object();
+    if (form_ == batch_form::query)
+      begin_item(rows_, index, found.error().code, errors_.back());
+    else
+      rows_.begin_object().member("index", index).member("status", "error").member("error", errors_.back());
+    rows_.end_object();
     return {};
   }
+  begin_item(rows_, index);
   const auto& request = *batch_[index];
+  if (form_ == batch_form::query) {
+    auto fits = write_hits(scope_, text_, rows_.key("results"), *found, request, found->distances);
+    rows_.member("mode", name_of(found->mode)).end_object();
+    return fits;
+  }
   if (!request.has_text)
     rows_.key("query").null();
   else
@@ -158,10 +168,13 @@ std::string batch_response::finish(std::int64_t duration_us) {
   const auto count = batch_.size(), failed = errors_.size();
   std::string out;
   json_writer w(out);
-  w.begin_object().member("collection", collection_).member("success", failed == 0).member("count", count);
-  w.member("succeeded", count - failed).member("failed", failed).member("total_queries", count);
-  w.member("successful_queries", count - failed).member("failed_queries", failed);
-  w.member("duration_ms", in_milliseconds(duration_us)).member("errors", errors_).key("results");
+  w.begin_object();
+  if (form_ == batch_form::compatible) {
+    w.member("collection", collection_).member("success", failed == 0).member("count", count);
+    w.member("succeeded", count - failed).member("total_queries", count).member("errors", errors_);
+    w.member("successful_queries", count - failed).member("failed_queries", failed);
+  }
+  w.member("failed", failed).member("duration_ms", in_milliseconds(duration_us)).key("results");
   out.reserve(out.size() + text_.size() + 1);
   w.raw(text_).end_object();
   return out;

@@ -27,11 +27,16 @@ result<std::string> write_search(call_context& scope, const ops::search_result& 
 result<std::string> write_explain(call_context& scope, const ops::search_result& found,
                                   const ops::search_request& request, std::int64_t duration_us);
 
-/// The response of /batch_search, written as the results arrive. Its arguments outlive it.
+enum class batch_form : std::uint8_t {
+  query,       ///< of /query/batch
+  compatible,  ///< of /batch_search
+};
+
+/// The response to a batch of searches, written as the results arrive. Its arguments outlive it.
 class batch_response {
  public:
-  batch_response(call_context& scope, const std::string& collection, const ops::search_batch& batch)
-      : scope_(scope), collection_(collection), batch_(batch) {
+  batch_response(call_context& scope, const std::string& collection, const ops::search_batch& batch, batch_form form)
+      : scope_(scope), collection_(collection), batch_(batch), form_(form) {
     rows_.begin_array();
   }
   batch_response(const batch_response&) = delete;
@@ -43,6 +48,7 @@ class batch_response {
   call_context& scope_;
   const std::string& collection_;
   const ops::search_batch& batch_;
+  batch_form form_;
   std::string text_;
   json_writer rows_{text_};
   std::vector<std::string> errors_;

@@ -39,6 +39,33 @@ answer serve_search(handler_context& c, search_route route) {
   co_return search_reply(std::move(text));
 }
 
+struct batch_route {
+  batch_item_reader decode;
+  batch_form form;
+  decltype(&authorize_query) authorize = nullptr;
+  bool collection_in_body = false;
+};
+
+answer serve_batch(handler_context& c, batch_route route) {
+  const stopwatch watch;
+  const auto body = co_await read_body(c);
+  if (!body) co_return body.error();
+  const auto name = route.collection_in_body ? collection_of(c, body->root()) : c.scope.path_value(0);
+  if (!name) co_return name.error();
+  auto reading = c.db.take_in(
+      c.scope, [&] { return read_search_batch(body->root(), c.config.limits.search_limit_max, route.decode); });
+  auto batch = co_await std::move(reading);
+  if (!batch) co_return batch.error();
+  for (auto& request : *batch)
+    if (request && route.authorize != nullptr)
+      if (const auto may = route.authorize(c, *request); !may) request = may.error();
+  c.scope.counts_as("batch_search");
+  batch_response response(c.scope, *name, *batch, route.form);
+  const ops::batch_sink sink = std::bind_front(&batch_response::add, &response);
+  if (const auto searched = co_await ops::search_each(c, *name, *batch, sink); !searched) co_return searched.error();
+  co_return item_report(c, response.finish(watch.us()));
+}
+
 /// The option's name if the body turns it on, else "".
 std::string_view if_enabled(json_value body, std::string_view option) {
   const auto value = body[option];
@@ -82,20 +109,12 @@ answer contextual_search(handler_context& c) {
   return serve_in_context(c, read_contextual_search, "context_reranking");
 }
 
+answer query_batch(handler_context& c) {
+  return serve_batch(c, {.decode = read_listed_query, .form = batch_form::query, .authorize = authorize_query});
+}
 answer batch_search(handler_context& c) {
-  const stopwatch watch;
-  const auto body = co_await read_body(c);
-  if (!body) co_return body.error();
-  const auto name = collection_of(c, body->root());
-  if (!name) co_return name.error();
-  auto reading =
-      c.db.take_in(c.scope, [&] { return read_search_batch(body->root(), c.config.limits.search_limit_max); });
-  const auto batch = co_await std::move(reading);
-  if (!batch) co_return batch.error();
-  batch_response response(c.scope, *name, *batch);
-  const ops::batch_sink sink = std::bind_front(&batch_response::add, &response);
-  if (const auto searched = co_await ops::search_each(c, *name, *batch, sink); !searched) co_return searched.error();
-  co_return item_report(c, response.finish(watch.us()));
+  const auto decode = [](json_value query, std::size_t limit_max) { return read_batch_query(query, limit_max); };
+  return serve_batch(c, {.decode = decode, .form = batch_form::compatible, .collection_in_body = true});
 }
 
 answer multi_collection_search(handler_context& c) {

@@ -1,5 +1,7 @@
 #include "net/rest/write_forms.hpp"
 
+#include <algorithm>
+
 #include "net/rest/text_request.hpp"
 #include "storage/json/point_request.hpp"
 #include "storage/json/vector_request.hpp"
@@ -9,6 +11,11 @@ namespace {
 
 bool is_of_texts(write_form form) {
   return form == write_form::text || form == write_form::texts || form == write_form::texts_or_strings;
+}
+
+bool continues_on_error(const json_members& body) {
+  const auto asked = body["continue_on_error"];
+  return asked.is_bool() && asked.as_bool();
 }
 
 template <class Item>
@@ -85,6 +92,8 @@ result<void> add_point(const json_value& json, const write_settings& settings, o
     change.items.emplace_back(std::move(*text));
     return {};
   }
+  for (const std::string_view option : {"auto_chunk", "chunk_size", "chunk_overlap"})
+    if (!json[option].missing()) return failure::validation(option, "applies only to a `text` without a vector");
   auto p = read_vector_item(json, settings);
   if (!p && p.error().details == failure::validation("embedding", "is required").details)
     return failure::validation("embedding", "is required: give the point a `vector` or a `text`");
@@ -104,6 +113,8 @@ result<ops::point_upsert> read_points_form(const json_members& body, write_setti
   if (const auto batch = fields.object({"batch"}); batch.present()) {
     if (body["points"].size() > 0)
       return failure::validation("points", "cannot be combined with batch; send one of them");
+    if (continues_on_error(body))
+      return failure::validation("continue_on_error", "cannot be combined with batch; send a list of `points`");
     auto points = read_point_columns(batch, settings.payload_bytes_max);
     if (!points) return points.error();
     return ops::upsert_of(std::move(*points));
@@ -113,9 +124,12 @@ result<ops::point_upsert> read_points_form(const json_members& body, write_setti
   if (fields.failed()) return fields.fault();
   ops::point_upsert change;
   change.items.reserve(list.size());
-  for (const auto element : list.as_array())
-    if (auto added = add_point(json_value(element), settings, change); !added)
-      return about_point(added.error(), change.items.size(), list.size());
+  for (const auto element : list.as_array()) {
+    const auto added = add_point(json_value(element), settings, change);
+    if (added) continue;
+    if (!continues_on_error(body)) return about_point(added.error(), change.items.size(), list.size());
+    change.items.emplace_back(added.error());
+  }
   return change;
 }
 
@@ -175,6 +189,7 @@ result<void> read_change(write_form form, const json_members& body, const write_
       auto change = read_points_form(body, settings);
       if (!change) return change.error();
       request.change = std::move(*change);
+      if (continues_on_error(body)) request.on_failure = ops::failure_mode::per_item;
       return {};
     }
     case write_form::vectors: {
@@ -234,9 +249,24 @@ result<ops::write_request> read_write(write_form form, const json_members& body,
   if (auto read = read_change(form, body, settings, request); !read) return read.error();
   if (auto* change = std::get_if<ops::point_upsert>(&request.change)) {
     change->creates_collection = settings.creates_collection;
-    change->needs_collection = !is_of_texts(form);
+    // The errors of the points say more than that they have created no collection.
+    const auto is_invalid = [](const ops::upsert_item& item) { return std::holds_alternative<failure>(item); };
+    const bool all_invalid =
+        form == write_form::points && !change->items.empty() && std::ranges::all_of(change->items, is_invalid);
+    change->needs_collection = !is_of_texts(form) && !all_invalid;
   }
   return request;
+}
+
+std::optional<std::vector<std::string>> ids_to_report(write_form form, const json_members& body) {
+  if (form != write_form::points || !continues_on_error(body)) return std::nullopt;
+  std::vector<std::string> ids;
+  if (const auto list = body["points"]; list.is_array())
+    for (const auto element : list.as_array()) {
+      const auto id = read_id(json_value(element)["id"], "id");
+      ids.push_back(id ? id->str() : std::string());
+    }
+  return ids;
 }
 
 ops::write_request update_of(std::string id, const json_members& body, std::size_t payload_bytes_max) {

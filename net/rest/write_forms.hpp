@@ -28,6 +28,8 @@ struct write_settings {
 bool brings_texts(write_form form, const json_members& body);
 /// The request does not refer to `body`.
 result<ops::write_request> read_write(write_form form, const json_members& body, const write_settings& settings);
+/// If `/points` is asked for a result per point: the id of each, or "" where it has no valid one.
+std::optional<std::vector<std::string>> ids_to_report(write_form form, const json_members& body);
 
 /// For a point that the path names.
 ops::write_request update_of(std::string id, const json_members& body, std::size_t payload_bytes_max);

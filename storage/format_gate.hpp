@@ -21,7 +21,7 @@ inline constexpr std::uint32_t release_0_4 = 20;
 inline constexpr std::uint32_t newest = release_0_4;
 /// The oldest version that it writes, and that a peer may speak. Older data is raised to it when it is opened.
 inline constexpr std::uint32_t oldest = release_0_3;
-/// For messages: the releases of those two.
+/// The releases of those two, for messages.
 inline constexpr std::string_view newest_release = "0.4.0", oldest_release = "0.3.0";
 
 /// Set when a data directory is opened and when an upgrade is finalized.
@@ -41,9 +41,14 @@ inline failure not_finalized(std::string_view feature) {
   return refusal;
 }
 
-inline result<void> require(std::uint32_t since, std::string_view feature) {
-  if (allows(since)) return {};
-  return not_finalized(feature);
+/// Refuses a peer that is below `oldest`, and names the way out. `who` begins the sentence.
+inline failure too_old(ec code, const std::string& who) {
+  const std::string previous(oldest_release), own(newest_release);
+  failure refusal(code, who + " is not on a finalized " + previous + " or later, which release " + own +
+                            " needs beside it; upgrade all nodes to " + previous +
+                            " and run `wagglectl upgrade finalize`, or stop all nodes and start them all on " + own);
+  refusal.log_text = refusal.message;
+  return refusal;
 }
 
 }  // namespace waggle::format_gate

@@ -25,8 +25,6 @@ class text_analyzer {
   virtual bool matches_prefixes() const = 0;
   /// Analyzers with equal schemas produce equal tokens.
   virtual std::string_view schema() const = 0;
-  /// The analyzer that release 0.2 made of the same options, which kept accents. Null if it is this one.
-  virtual std::shared_ptr<const text_analyzer> with_accents() const = 0;
 };
 
 /// Makes the analyzer for an index's `field_schema`, or names the option that is invalid or unsupported.

@@ -9,7 +9,6 @@
 
 namespace waggle {
 namespace {
-constexpr std::uint32_t keeps_backups = 4;  ///< peer_wire::speaks
 constexpr std::size_t shown_max = 20;  ///< jobs of a tenant; older ones are forgotten
 
 /// Its version is 0 when there is none.
@@ -82,7 +81,6 @@ backup_reply<void> backup_jobs::write_as(tenant_id user, backup_work& mine, std:
 }
 
 backup_reply<void> backup_jobs::begin_job(tenant_id user, const backup_job* job, backup_work& mine) {
-  if (!with_.node.all_speak(keeps_backups)) co_return failure(ec::conflict, "A node runs an earlier version that does not support backups in a cluster; upgrade all nodes first");
   constexpr std::int64_t patience_us = 5'000'000;
   const auto until_us = with_.node.time.steady_us() + patience_us;
   while (true) {

@@ -142,7 +142,6 @@ backup_replicas::reply<std::string> backup_replicas::answer_about_graph(std::str
 // ---- who does not -------------------------------------------------------------------------------------------------------
 
 graph_source backup_replicas::graphs_of_leader() {
-  if (!carries_graphs(node_)) return {};
   return [this](const graph_piece_place& place) -> result<std::string> {
     auto told = boost::asio::co_spawn(tasks_.context(), ask(groups_.home_of(place.shard.owner).status->leader, text_of(place)), boost::asio::use_future);
     while (told.wait_for(look_again) != std::future_status::ready)

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "actors/runtime/jobs.hpp"
-#include "storage/format_gate.hpp"
 #include "storage/seal/guard.hpp"
 #include "storage/seal/portable_file.hpp"
 
@@ -23,21 +22,16 @@ result<std::string> encrypted_range(const stored_file::fresh& file, const object
 }
 }  // namespace
 
-encrypted_bucket::reply<std::optional<backup_keys>> encrypted_bucket::keys_to_read() {
+encrypted_bucket::reply<std::optional<backup_keys>> encrypted_bucket::load_keys() {
   const auto guard = guard_of(directory_);
   if (!guard) co_return std::nullopt;
   auto load = [&guard]() -> result<std::optional<backup_keys>> { return std::optional(guard->keys->of_backups()); };
   co_return co_await run_blocking(rt_, load);
 }
 
-encrypted_bucket::reply<std::optional<backup_keys>> encrypted_bucket::keys_to_write() {
-  if (!format_gate::allows(format_gate::release_0_3)) co_return std::nullopt;
-  co_return co_await keys_to_read();
-}
-
 encrypted_bucket::reply<void> encrypted_bucket::put(std::string key, std::uint64_t bytes, object_store::source from,
                                                     const std::atomic<bool>& stop) {
-  const auto keys = co_await keys_to_write();
+  const auto keys = co_await load_keys();
   if (!keys) co_return keys.error();
   if (!*keys) co_return co_await bucket_.put(std::move(key), bytes, std::move(from), stop);
   const auto file = portable_file::begin(**keys);
@@ -48,7 +42,7 @@ encrypted_bucket::reply<void> encrypted_bucket::put(std::string key, std::uint64
 }
 
 encrypted_bucket::reply<void> encrypted_bucket::put_small(std::string key, std::string content) {
-  const auto keys = co_await keys_to_write();
+  const auto keys = co_await load_keys();
   if (!keys) co_return keys.error();
   if (*keys) {
     const auto file = portable_file::begin(**keys);
@@ -59,7 +53,7 @@ encrypted_bucket::reply<void> encrypted_bucket::put_small(std::string key, std::
 }
 
 encrypted_bucket::reply<position_cipher> encrypted_bucket::open(std::string header) {
-  auto loaded = co_await keys_to_read();
+  auto loaded = co_await load_keys();
   if (!loaded) co_return loaded.error();
   if (!*loaded) co_return portable_file::wrong_key(header, "");
   auto& keys = **loaded;
@@ -105,7 +99,7 @@ std::string encrypted_bucket::link_object(const std::string& name) const {
 }
 
 encrypted_bucket::reply<void> encrypted_bucket::put_key_links() {
-  const auto keys = co_await keys_to_write();
+  const auto keys = co_await load_keys();
   if (!keys) co_return keys.error();
   if (!*keys) co_return result<void>();
   const auto links = (*keys)->links_from(**keys);

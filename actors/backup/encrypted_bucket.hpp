@@ -1,5 +1,5 @@
 #pragma once
-// Client-side encryption of the objects in a bucket. Without encryption at rest, and until an upgrade is finalized, it
+// Client-side encryption of the objects in a bucket. Without encryption at rest, it
 // writes plaintext. It reads both. Coroutines on the caller's worker; any thread.
 #include <filesystem>
 #include <optional>
@@ -35,8 +35,7 @@ class encrypted_bucket {
 
  private:
   /// None without encryption.
-  reply<std::optional<backup_keys>> keys_to_read();
-  reply<std::optional<backup_keys>> keys_to_write();
+  reply<std::optional<backup_keys>> load_keys();
   reply<position_cipher> open(std::string header);
   std::string link_object(const std::string& name) const;
 

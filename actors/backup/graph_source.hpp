@@ -6,9 +6,7 @@ namespace waggle {
 
 struct node_services;
 
-/// Whether all nodes know of graphs in backups and in the log.
-bool carries_graphs(const node_services& node);
-/// This node's segment files, if so. `node` outlives it.
+/// This node's segment files. `node` outlives it.
 graph_source own_graphs(const node_services& node);
 
 }  // namespace waggle

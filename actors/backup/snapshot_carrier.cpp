@@ -9,7 +9,6 @@
 #include "storage/apply/records.hpp"
 #include "storage/apply/vector_rules.hpp"
 #include "storage/backup/snapshot_file.hpp"
-#include "storage/format_gate.hpp"
 
 namespace waggle {
 namespace {
@@ -101,8 +100,6 @@ backup_reply<void> snapshot_carrier::catch_up() {
 }
 
 backup_reply<void> snapshot_carrier::copy_missing(const stored_snapshots& from) {
-  if (!from.snapshots.empty() && !with_.node.all_speak(format_gate::release_0_3))
-    co_return would_lose_snapshots("they can be kept only after `wagglectl upgrade finalize`");
   const auto before = copies_;
   for (const auto& known : before) {
     const auto original = std::ranges::find(from.snapshots, known.first, &snapshot_record::id);

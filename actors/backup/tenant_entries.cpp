@@ -4,12 +4,10 @@
 #include "actors/backup/graph_source.hpp"
 #include "actors/backup/staged_graph.hpp"
 #include "actors/data/write_split.hpp"
-#include "actors/protocol/peer_headers.hpp"
 #include "actors/runtime/async_event.hpp"
 #include "actors/runtime/jobs.hpp"
 #include "base/uuid.hpp"
 #include "storage/apply/preconditions.hpp"
-#include "storage/format_gate.hpp"
 
 namespace waggle {
 namespace {
@@ -68,10 +66,6 @@ tenant_entries::reply<void> tenant_entries::hold(tenant_id owner, std::uint64_t 
 }
 
 tenant_entries::reply<collection_record> tenant_entries::build_aside(tenant_id owner, collection_config config) {
-  if (config.has_new_vector_kinds() && !node_.all_speak(peer_wire::named_vectors_since))
-    co_return format_gate::not_finalized("Collection '" + config.name + "'");
-  if (config.is_graph() && !node_.all_speak(peer_wire::graph_since))
-    co_return format_gate::not_finalized("The graph");
   config.name.clear();
   operation what = build_aside_op{std::move(config)};
   const collection_id none;
@@ -120,25 +114,21 @@ tenant_entries::reply<void> tenant_entries::pour(archive_reader& reader, const c
     ended = part->ended || part->end;
     watch.did(part->points.size());
     if (aside && going && !part->points.empty()) going = co_await fill(*aside, std::move(part->points));
-    if (aside && going && part->graph && carries_graphs(node_)) going = co_await carry(*aside, std::move(*part->graph));
+    if (aside && going && part->graph) going = co_await carry(*aside, std::move(*part->graph));
   }
   co_return going;
 }
 
 tenant_entries::reply<write_outcome> tenant_entries::take_place(tenant_context who, const collection_record& aside, std::string name, bool replace,
                                                                 const belongings& with) {
-  const bool apply_checks = node_.all_speak(format_gate::release_0_3);
   auto only_if = with.only_if;
   if (name == graph_collection_name && !replace) {
     auto find = [&kv = node_.kv, &who, &aside] { return find_empty_graph(kv, who, aside.id); };
     const auto empty = co_await run_blocking(node_.rt, std::move(find));
     if (!empty) co_return empty.error();
-    if (*empty && apply_checks) {
+    if (*empty) {
       only_if = *empty;
       replace = true;
-    } else if (*empty) {
-      const auto seen = *(*empty)->version;
-      if (const auto dropped = co_await drop_unchanged(aside.owner, seen.id, seen.last_seqs); !dropped) co_return dropped.error();
     }
   }
   shard_ops part{shard_id{}, {take_place_op{name, replace}}};
@@ -154,12 +144,7 @@ tenant_entries::reply<write_outcome> tenant_entries::take_place(tenant_context w
     part.ops.emplace_back(std::move(names));
   }
   if (with.description) part.ops.emplace_back(update_collection_op{with.description, std::nullopt, std::nullopt});
-  if (only_if && apply_checks) {
-    part.ops.emplace(part.ops.begin(), *only_if);
-  } else if (only_if) {
-    auto check = [&kv = node_.kv, &who, &only_if] { return check_precondition(write_overlay(kv), tenant_keyspace(who), *only_if); };
-    if (const auto holds = co_await run_blocking(node_.rt, std::move(check)); !holds) co_return holds.error();
-  }
+  if (only_if) part.ops.emplace(part.ops.begin(), *only_if);
   std::vector<shard_ops> parts{std::move(part)};
   auto done = co_await enter(aside.owner, aside.id, std::move(parts), true);
   if (!done && done.error().code == ec::precondition_failed && !with.only_if)

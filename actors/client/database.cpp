@@ -7,11 +7,9 @@
 #include "actors/client/tenant_roll.hpp"
 #include "actors/protocol/collection_deletion.hpp"
 #include "actors/protocol/interfaces.hpp"
-#include "actors/protocol/peer_headers.hpp"
 #include "actors/protocol/services.hpp"
 #include "actors/runtime/ask.hpp"
 #include "base/tenant_map.hpp"
-#include "storage/format_gate.hpp"
 #include "storage/log/entry_codec.hpp"
 #include "storage/text/embedding.hpp"
 
@@ -321,8 +319,6 @@ database::reply<write_outcome> database::write(call_context& scope, std::string 
   if (!admitted) co_return admitted.error();
   if (const auto asked = scope.bare_name(name); asked != *admitted && deletes_collection(*command)) co_return is_an_alias(asked, *admitted);
   name = std::move(*admitted);
-  if (std::ranges::any_of(command->ops, needs_entry_version_5) && !all_speak(peer_wire::named_vectors_since))
-    co_return format_gate::not_finalized("This operation");
   command->limits = scope.limits();
   command->large = scope.input_bytes() > large_input_bytes;
   const bool limited = command->limits.points || command->limits.bytes;
@@ -349,8 +345,7 @@ database::reply<write_outcome> database::write(call_context& scope, std::string 
 }
 
 database::reply<write_outcome> database::submit(call_context& scope, std::string name, std::shared_ptr<write_command> command) {
-  constexpr std::uint32_t snapshot_tasks_since = 12;  // peer_wire::speaks
-  if (std::ranges::any_of(command->ops, holds_one_of<create_snapshot_op, restore_snapshot_op>) && all_speak(snapshot_tasks_since))
+  if (std::ranges::any_of(command->ops, holds_one_of<create_snapshot_op, restore_snapshot_op>))
     return submit_snapshot(scope, std::move(name), std::move(command));
   if (std::ranges::any_of(command->ops, holds_one_of<filter_write_op, copy_points_op>)) return submit_when_free(scope, std::move(name), std::move(command));
   if (spread_ && name == graph_collection_name && command->limits.bytes)

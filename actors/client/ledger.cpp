@@ -46,7 +46,7 @@ boost::asio::awaitable<result<write_outcome>> ledger::offer_in(const group_set::
   const auto redirect_until_us = std::min<std::int64_t>(until_us, time_.steady_us() + 3'000'000);
   // The retention also decides when the shards from before a resharding are forgotten.
   const bool distributes = !entry.parts.empty() && std::ranges::any_of(entry.parts.front().ops, holds_one_of<spread_op>);
-  if (distributes || !entry.request.is_nil()) entry.retention = node_.retention_for_entries();
+  if (distributes || !entry.request.is_nil()) entry.retention = node_.request_ids;
   while (true) {
     entry.time_ms = time_.unix_ms();
     propose message{entry.owner, std::make_shared<std::string>(encode_entry(entry)), grows};

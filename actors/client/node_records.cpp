@@ -15,11 +15,11 @@ boost::asio::awaitable<result<void>> node_records::write(std::vector<operation> 
   co_return result<void>();
 }
 
-result<std::vector<record_change>> node_records::read(std::string_view space) const {
+result<std::vector<record_change>> node_records::read(const kv_store& kv, std::string_view space) {
   std::vector<record_change> list;
   result<void> bad;
   const auto [begin, end] = tenant_keyspace::node_record_range(space);
-  const auto scanned = kv_.scan(kv_family::meta, begin, end, [&](std::string_view key, std::string_view bytes) {
+  const auto scanned = kv.scan(kv_family::meta, begin, end, [&](std::string_view key, std::string_view bytes) {
     auto record = decode_node_record(bytes);
     if (!record) {
       bad = record.error();

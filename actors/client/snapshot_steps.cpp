@@ -6,14 +6,13 @@
 #include "actors/protocol/write_command.hpp"
 #include "actors/runtime/spare_memory.hpp"
 #include "storage/apply/snapshot_task.hpp"
-#include "storage/format_gate.hpp"
 
 namespace waggle {
 namespace {
 constexpr std::chrono::milliseconds busy_collection_pause(100);
 }  // namespace
 
-bool database::bounds_entries() const { return node_.bounds_entries() && all_speak(format_gate::release_0_3); }
+bool database::bounds_entries() const { return node_.bounds_entries(); }
 
 bool database::is_readable(const collection_record& record) const {
   return !record.restoring() || (record.writing() && held_snapshot_of(node_.kv, record.owner, record.id));

@@ -7,7 +7,6 @@
 #include "actors/cluster/group_changes.hpp"
 #include "actors/cluster/handover_gate.hpp"
 #include "actors/cluster/warm_replicas.hpp"
-#include "actors/protocol/peer_headers.hpp"
 #include "actors/runtime/ask.hpp"
 #include "actors/runtime/lanes.hpp"
 #include "base/codec.hpp"
@@ -102,10 +101,9 @@ membership::reply<proven_text> membership::admit(proven_text request, std::strin
   const auto own = digest_of_certificate(first_certificate(with_.identity.certificates));
   if (!with_.book.has_certificate(own)) co_return failure(ec::not_ready);  // not written down yet
   if (!with_.book.has_certificate(asked->shown)) co_return failure(ec::forbidden, "Join refused: the certificate that the joining node saw belongs to no member; check cluster.peers, and that no proxy terminates TLS between the nodes");
-  if (asked->speaks < 3 && with_.placements.find(group_id(1)))
-    co_return failure(ec::forbidden, "Join refused: the joining node's version does not support the cluster's replica placement; upgrade it");
+  if (asked->speaks < format_gate::oldest) co_return format_gate::too_old(ec::forbidden, "Join refused: the joining node");
   // What the others know may be in the log already.
-  if (const std::uint32_t active = format_gate::active_version(); asked->speaks < active && who_lacks(active) == 0)
+  if (asked->speaks < format_gate::active_version())
     co_return failure(ec::forbidden, "Join refused: all members run a newer version than the joining node; upgrade it");
   if (!only_one) co_return failure(ec::not_ready, "Another node is joining; this one is next");
   if (shared) {
@@ -122,7 +120,7 @@ membership::reply<proven_text> membership::admit(proven_text request, std::strin
   fresh.speaks = asked->speaks;
   const auto jwt_secret = secret_file::read(with_.node_directory / "jwt_secret.key");
   if (!jwt_secret) co_return jwt_secret.error();
-  join_answer answer{{0, {}, {}}, first_word_of(with_.node_directory / "cluster_id"), *jwt_secret, format_gate::allows(format_gate::release_0_3)};
+  join_answer answer{{0, {}, {}}, first_word_of(with_.node_directory / "cluster_id"), *jwt_secret, true};
   answer.card.groups = with_.groups.hashed();
   for (const auto& m : with_.book.all()) {
     fresh.id = std::max(fresh.id, m.id);
@@ -136,14 +134,12 @@ membership::reply<proven_text> membership::admit(proven_text request, std::strin
   // Both or neither: a token is used once, a number given once.
   std::vector<operation> changes{put_member(fresh, 0)};
   if (!shared) changes.emplace_back(put_record_op{std::string(join_tokens_space), asked->token_digest, "0", token->version});
-  if (fresh.speaks >= 3 && who_lacks(3) == 0) make_room(fresh.id, fresh.joined_ms, changes);
+  make_room(fresh.id, fresh.joined_ms, changes);
   if (const auto noted = co_await with_.records.write(std::move(changes), true); !noted) co_return noted.error();
   if (const auto added = co_await change_group(with_.groups.control(), change_member::act::add, fresh.id); !added) co_return added.error();
   log_event(log_level::info, "cluster", "a node joins", {{"member", fresh.id}, {"name", fresh.name}, {"address", fresh.address}});
   co_return prove_answer(write_join_answer(answer), token->key, request.proof);
 }
-
-std::uint64_t membership::who_lacks(std::uint32_t speaks) const { return with_.book.first_below(speaks); }
 
 void membership::make_room(std::uint64_t fresh, std::int64_t joined_ms, std::vector<operation>& changes) const {
   placement_rules rules{.factor = with_.replication_factor, .able = {fresh}, .leaving = {}, .gone = {}, .evenly = false};
@@ -322,7 +318,7 @@ boost::asio::awaitable<void> membership::register_self() {
   now.name = with_.name;
   now.address = with_.address;
   now.version = with_.version;
-  now.speaks = peer_wire::speaks;
+  now.speaks = format_gate::newest;
   now.doubt_us = with_.doubt_us;
   now.zone = with_.zone;
   now.certificate = first_certificate(with_.identity.certificates);

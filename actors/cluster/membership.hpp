@@ -83,8 +83,6 @@ class membership {
 
   bool admitting() const { return admitting_ > 0; }
   bool draining(std::uint64_t member) const;
-  /// The first node whose program does not understand that yet; 0: all do. Nodes of two versions are one cluster, which does what both can.
-  std::uint64_t who_lacks(std::uint32_t speaks) const;
   /// It is up, open for clients, and has room on its disk.
   boost::asio::awaitable<bool> can_serve(std::uint64_t member);
 

@@ -6,7 +6,6 @@
 #include "actors/protocol/peer_wire.hpp"
 #include "cluster/control/added_groups.hpp"
 #include "cluster/control/tenant_balance.hpp"
-#include "storage/format_gate.hpp"
 
 namespace waggle {
 namespace {
@@ -23,7 +22,7 @@ task_group::task send_news(peer_rpc& peers, std::uint64_t node, std::string body
 /// The parts are read one after the other. The records come after the groups, so a leader has those of its predecessors.
 cluster_view placer::view() const {
   const auto& members = with_.members;
-  cluster_view now{self(), with_.time.steady_us(), with_.time.unix_ms(), members.replication_factor(), with_.replace_after_us, may_place().has_value()};
+  cluster_view now{self(), with_.time.steady_us(), with_.time.unix_ms(), members.replication_factor(), with_.replace_after_us};
   for (const auto& group : groups()) now.groups.push_back(observe_group(group.id, *group.status));
   now.move = with_.tenants.under_way();
   now.all_moves = [this] { return with_.tenants.all(); };
@@ -33,7 +32,6 @@ cluster_view placer::view() const {
   for (const auto& m : members.book().all()) now.nodes[m.id] = {m.removed, m.draining, members.lines().reaches(m.id), members.lines().heard_us(m.id), m.zone};
   now.nodes[self()].reachable = true;  // also before it has a record
   now.hashed = groups().hashed();
-  now.supports_standbys = members.who_lacks(format_gate::release_0_3) == 0 && format_gate::allows(format_gate::release_0_3);
   now.tenants_pending = may_move_tenants(now.hashed, now.groups.size()) && now.balance && now.balance->since_ms != tenants_balanced_ms_;
   now.keeps_replicas = keeps_replicas_;
   if (now.groups.size() != groups().size()) return view();  // the records may name a group that was added meanwhile
@@ -55,18 +53,8 @@ bool placer::is_joining(std::uint64_t member) const {
 
 // ---- what operators ask for ----------------------------------------------------------------------------------------------
 
-result<void> placer::may_place() const {
-  const auto old = with_.members.who_lacks(3);
-  if (old == 0) return {};
-  return failure(ec::conflict, "Node " + std::to_string(old) + " runs an older version, which keeps every replication group on every node; upgrade it first");
-}
-
 placer::reply<void> placer::add_groups(std::uint32_t count) {
-  constexpr std::uint32_t adds_groups_since = 12;  // peer_wire::speaks
   constexpr std::chrono::seconds election{8};
-  if (const auto old = with_.members.who_lacks(adds_groups_since); old != 0)
-    co_return failure(ec::conflict, "Node " + std::to_string(old) + " has an older version, which cannot add replication groups: upgrade it first");
-  if (!format_gate::allows(adds_groups_since)) co_return format_gate::not_finalized("Adding replication groups");
   auto records = add_group_records(view(), count);
   if (!records) co_return records.error();
   if (records->empty()) co_return result<void>();
@@ -78,7 +66,6 @@ placer::reply<void> placer::add_groups(std::uint32_t count) {
 }
 
 placer::reply<rebalancing> placer::rebalance() {
-  if (const auto may = may_place(); !may) co_return may.error();
   rebalancing balance{rebalancing::state::running, static_cast<std::uint32_t>(plan(true).size()), 0, with_.time.unix_ms()};
   if (view().groups.size() < 2) balance.now = rebalancing::state::completed;  // group 0 is on every node
   if (const auto begun = co_await write(put_rebalancing(balance)); !begun) co_return begun.error();
@@ -94,7 +81,6 @@ placer::reply<rebalancing> placer::pause(bool paused) {
 }
 
 placer::reply<void> placer::move(group_id id, std::uint64_t to, std::uint64_t from) {
-  if (const auto may = may_place(); !may) co_return may.error();
   if (view().move_holds_replicas()) co_return tenant_is_moving();
   const auto& group = *groups().find(id);
   const auto known = with_.members.book().find(to);
@@ -170,7 +156,6 @@ bool placer::may_have(const group_set::group& group, std::uint64_t member) const
 
 std::vector<group_id> placer::to_leave(std::uint64_t member) const {
   std::set<group_id> leaves;
-  if (!may_place()) return {};
   const auto now = view();
   for (const auto& move : plan_placement(now, false, led_since_us_))
     if (move.from == member) leaves.insert(move.group);

@@ -70,7 +70,6 @@ class placer {
  private:
   const group_set& groups() const { return with_.members.groups(); }
   std::uint64_t self() const { return with_.members.lines().self(); }
-  result<void> may_place() const;
   /// It has a replica, by what is known.
   bool may_have(const group_set::group& group, std::uint64_t member) const;
   reply<void> write(put_record_op record) { return with_.records.write({std::move(record)}, false); }

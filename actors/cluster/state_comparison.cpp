@@ -7,7 +7,6 @@
 #include "actors/runtime/lanes.hpp"
 #include "base/codec.hpp"
 #include "base/log.hpp"
-#include "storage/format_gate.hpp"
 #include "storage/log/operation.hpp"
 
 namespace waggle {
@@ -59,11 +58,10 @@ boost::asio::awaitable<void> state_comparison::compare_now_and_then() {
 }
 
 std::size_t state_comparison::voters_to_ask(const group_set::group& group) const {
-  constexpr std::uint32_t speaks_of_digests = 4;
   const auto members = group.status->members();
   auto& lines = with_.members.lines();
   return static_cast<std::size_t>(std::count_if(members.begin(), members.end(), [&](const auto& m) {
-    return m.has_joined() && (m.id == self() || (lines.reaches(m.id) && lines.speaks(m.id) >= speaks_of_digests));
+    return m.has_joined() && (m.id == self() || lines.reaches(m.id));
   }));
 }
 
@@ -141,7 +139,7 @@ state_comparison::reply<std::string> state_comparison::digest(std::string questi
   auto work = [this, at = std::move(*seen), id = group->id]() -> result<std::string> {
     std::string lost;
     const auto digest = digest_of_group(with_.kv, at.get(), id, groups().hashed(), [this] { return tasks_.cancelled() || with_.kv.failed(); },
-                                        format_gate::allows(format_gate::release_0_3) ? &lost : nullptr);
+                                        &lost);
     if (!digest) return digest.error();
     return std::string(digest->begin(), digest->end()) + lost;
   };

@@ -17,7 +17,7 @@ namespace waggle {
 namespace {
 namespace fs = std::filesystem;
 
-constexpr std::uint8_t version = 3;  ///< 1: without groups; 2: records are not packed
+constexpr std::uint8_t version = 3;
 constexpr std::size_t part_bytes_max = 4u << 20;
 constexpr std::int64_t part_us_max = 3'000'000;  ///< lost vectors are slow to read, and fill no part
 constexpr std::size_t unpacked_bytes_max = std::size_t{1} << 30;  ///< the last record of a part may be a large one
@@ -26,7 +26,6 @@ constexpr std::size_t tickets_max = 64;
 constexpr std::chrono::seconds snapshot_patience{5};
 
 struct request {
-  std::uint8_t speaks = version;
   group_id group;
   std::string ticket;  ///< "": the first
   kv_family family = kv_family::points;
@@ -36,8 +35,7 @@ struct request {
 result<request> read_request(std::string_view body) {
   byte_reader r(body);
   request asked;
-  asked.speaks = r.fixed<std::uint8_t>();
-  const bool known = asked.speaks == 2 || asked.speaks == version;
+  const bool known = r.fixed<std::uint8_t>() == version;
   asked.group = group_id(r.fixed<std::uint32_t>());
   asked.ticket = r.text();
   const auto family = r.fixed<std::uint8_t>();
@@ -51,7 +49,7 @@ result<request> read_request(std::string_view body) {
 std::string write_request(const request& asked) {
   std::string out;
   byte_writer w(out);
-  w.fixed(asked.speaks);
+  w.fixed(version);
   w.fixed(asked.group.value);
   w.text(asked.ticket);
   w.fixed(static_cast<std::uint8_t>(asked.family));
@@ -151,11 +149,11 @@ boost::asio::awaitable<result<std::string>> state_copy::part(std::string body) {
     if (!scanned) return scanned.error();
     std::string out;
     byte_writer head(out);
-    head.fixed(asked.speaks);
+    head.fixed(version);
     head.text(asked.ticket);
     head.fixed(static_cast<std::uint8_t>(more));
     head.text(last);
-    head.raw(asked.speaks == 2 ? records : pack_lz4(records));
+    head.raw(pack_lz4(records));
     return out;
   };
   auto part = co_await run_blocking(rt_, std::move(read));
@@ -237,7 +235,6 @@ boost::asio::awaitable<result<void>> state_copy::copy(std::uint64_t from, group_
   if (!opened) co_return opened.error();
   auto into = std::move(*opened);
   request asked;
-  asked.speaks = lines_.speaks(from) < 3 ? 2 : version;
   asked.group = group;
   for (const auto family : {kv_family::points, kv_family::meta}) {
     asked.family = family;
@@ -247,12 +244,12 @@ boost::asio::awaitable<result<void>> state_copy::copy(std::uint64_t from, group_
       auto part = co_await ask_for_part(from, write_request(asked));
       if (!part) co_return part.error();
       byte_reader head(*part);
-      if (head.fixed<std::uint8_t>() != asked.speaks) co_return failure(ec::corrupt_data);
+      if (head.fixed<std::uint8_t>() != version) co_return failure(ec::corrupt_data);
       asked.ticket = head.text();
       more = head.fixed<std::uint8_t>() != 0;
       asked.after = head.text();
       const auto rest = head.raw(head.left());
-      auto records = asked.speaks == 2 ? result<std::string>(std::string(rest)) : unpack_lz4(rest, unpacked_bytes_max);
+      auto records = unpack_lz4(rest, unpacked_bytes_max);
       if (!head.ok() || !records) co_return failure(ec::corrupt_data);
       byte_reader r(*records);
       kv_batch batch;

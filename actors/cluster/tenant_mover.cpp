@@ -8,8 +8,6 @@
 
 namespace waggle {
 namespace {
-constexpr std::uint32_t known_since = 8;  // peer_wire::speaks
-
 counter_cell& moves_that(metric_registry& metrics, std::string_view ended) {
   return metrics.family(metric_kind::counter, "waggle_moves_total", "Tenant moves that this node finished", {"result"}).counter({ended});
 }
@@ -24,7 +22,7 @@ tenant_mover::tenant_mover(parts with)
 
 std::optional<group_id> tenant_mover::group_for(const tenant_id& tenant, std::uint64_t node) const {
   const auto& home = groups().home_of(tenant);
-  if (node == 0 || home.status->leader == node || with_.members.who_lacks(known_since) != 0) return std::nullopt;
+  if (node == 0 || home.status->leader == node) return std::nullopt;
   const auto now = with_.places.view();
   const auto cost = [&, has = now.wanted(home.id)](const group_set::group& group) {
     const auto lacks = [&](std::uint64_t id) { return !std::ranges::binary_search(has, id); };

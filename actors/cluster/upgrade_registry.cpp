@@ -12,8 +12,7 @@ namespace waggle {
 upgrade_registry::upgrade_registry(std::filesystem::path data_dir, std::int64_t now_ms)
     : data_dir_(std::move(data_dir)),
       saved_(load_format_version(data_dir_)),
-      upgraded_ms_(saved_.program == format_gate::newest ? saved_.upgraded_ms : now_ms),
-      knows_version_(saved_.active != 0) {}
+      upgraded_ms_(saved_.program == format_gate::newest ? saved_.upgraded_ms : now_ms) {}
 
 result<void> upgrade_registry::check_supported() {
   const std::uint32_t active = format_gate::active_version();
@@ -23,17 +22,14 @@ result<void> upgrade_registry::check_supported() {
                                    "; install that release again, or restore a backup");
 }
 
-void upgrade_registry::follow_cluster() {
+bool upgrade_registry::may_be_below_floor() const {
   const std::lock_guard lock(mutex_);
-  if (saved_.program == 0) format_gate::active_version() = format_gate::release_0_1;
+  return saved_.active < format_gate::oldest;
 }
 
-void upgrade_registry::load(const std::vector<record_change>& stored) {
-  take(stored);
+void upgrade_registry::follow_cluster() {
   const std::lock_guard lock(mutex_);
-  // Nothing says who wrote the data. Taking it for that of 0.1.0 would turn off features that may be in use.
-  if (!knows_version_ && current_.version == 0) format_gate::active_version() = format_gate::release_0_2;
-  knows_version_ = true;
+  if (saved_.program == 0) format_gate::active_version() = format_gate::oldest;
 }
 
 void upgrade_registry::take(const std::vector<record_change>& changes) {
@@ -44,7 +40,9 @@ void upgrade_registry::take(const std::vector<record_change>& changes) {
     const std::lock_guard lock(mutex_);
     if (change.version < current_.version) continue;
     current_ = {state ? *state : upgrade_state{.held = true}, change.version};
-    format_gate::active_version() = std::max(format_gate::active_version().load(), current_.state.active);
+    if (format_gate::allows(current_.state.active)) continue;
+    format_gate::active_version() = current_.state.active;
+    log_event(log_level::info, "upgrade", "the upgrade is finalized", {{"active_protocol", current_.state.active}});
   }
 }
 
@@ -54,7 +52,7 @@ format_version upgrade_registry::to_save() const {
 
 bool upgrade_registry::is_saved() const {
   const std::lock_guard lock(mutex_);
-  return !knows_version_ || saved_ == to_save();
+  return saved_ == to_save();
 }
 
 void upgrade_registry::save() {

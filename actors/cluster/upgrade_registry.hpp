@@ -23,11 +23,11 @@ class upgrade_registry {
 
   /// CONFLICT if a later release has finalized the data.
   static result<void> check_supported();
+  /// The file is missing, or names a version below `format_gate::oldest`.
+  bool may_be_below_floor() const;
   /// For a node that has joined a cluster: its new directory follows that cluster, and is not finalized by being new.
   void follow_cluster();
-  /// The stored record, if there is one. Once, when the store is open.
-  void load(const std::vector<record_change>& stored);
-  /// From the log; other spaces are ignored.
+  /// From the store and the log; other spaces are ignored.
   void take(const std::vector<record_change>& changes);
   /// Writes the file if it is out of date. It blocks, and has one caller at a time. A failure is only logged, because
   /// a node must start on a full disk.
@@ -44,7 +44,6 @@ class upgrade_registry {
   mutable std::mutex mutex_;
   format_version saved_;
   const std::int64_t upgraded_ms_;
-  bool knows_version_;
   bool has_warned_ = false;
   entry current_;
 };

@@ -8,10 +8,8 @@
 #include "actors/client/node_records.hpp"
 #include "actors/cluster/upgrade_registry.hpp"
 #include "actors/protocol/group_status.hpp"
-#include "actors/protocol/peer_headers.hpp"
 #include "actors/protocol/peer_rpc.hpp"
 #include "actors/runtime/jobs.hpp"
-#include "base/codec.hpp"
 #include "base/log.hpp"
 #include "cluster/control/member_book.hpp"
 #include "storage/format_gate.hpp"
@@ -19,13 +17,8 @@
 
 namespace waggle {
 
-static_assert(format_gate::newest == peer_wire::speaks);
-
-upgrade_service::upgrade_service(parts with, bool was_finalized)
-    : with_(std::move(with)),
-      started_ms_(with_.time.unix_ms()),
-      was_finalized_(was_finalized),
-      tasks_(with_.rt, "upgrade") {}
+upgrade_service::upgrade_service(parts with)
+    : with_(std::move(with)), started_ms_(with_.time.unix_ms()), tasks_(with_.rt, "upgrade") {}
 
 void upgrade_service::start() {
   std::promise<void> done;
@@ -54,15 +47,12 @@ task_group::task upgrade_service::step() {
       log_event(log_level::warn, "upgrade", "the upgrade cannot proceed yet", {{"why", done.error().message}});
     }
   }
-  const bool newly_finalized = !was_finalized_ && format_gate::allows(format_gate::newest);
-  if (!newly_finalized && with_.registry.is_saved()) co_return;
-  auto work = [this, newly_finalized] {
+  if (with_.registry.is_saved()) co_return;
+  auto save = [this] {
     with_.registry.save();
-    if (newly_finalized) with_.on_finalized();
     return true;
   };
-  const auto ran = co_await run_blocking(with_.rt, work);
-  if (ran && newly_finalized) was_finalized_ = true;
+  static_cast<void>(co_await run_blocking(with_.rt, save));
 }
 
 std::vector<std::uint64_t> upgrade_service::peers_below(std::uint32_t version) const {
@@ -117,15 +107,12 @@ upgrade_service::reply upgrade_service::update(std::function<void(upgrade_state&
 
 /// A member's record is not enough: the node may have been stopped for a rollback since it wrote that.
 upgrade_service::reply upgrade_service::confirm_members() {
-  constexpr int answer_ms_max = 3000;
   const auto peers = peers_below(std::numeric_limits<std::uint32_t>::max());
   for (const auto peer : peers) {
-    auto asking = with_.peers->exchange(peer, "version", std::string(), answer_ms_max);
-    const auto answer = co_await std::move(asking);
+    const auto speaks = co_await with_.peers->ask_version(peer);
     const auto refusal = "The upgrade cannot be finalized: node " + std::to_string(peer);
-    if (!answer || (answer->status != peer_reply::ok && answer->status != peer_reply::unknown_method))
-      co_return failure(ec::conflict, refusal + " does not answer; start it or remove it");
-    if (answer->status != peer_reply::ok || byte_reader(answer->body).fixed<std::uint32_t>() < format_gate::newest)
+    if (!speaks) co_return failure(ec::conflict, refusal + " does not answer; start it or remove it");
+    if (*speaks < format_gate::newest)
       co_return failure(ec::conflict, refusal + " runs an earlier version; upgrade it first");
   }
   // A node that has just started has yet to update its record, and features wait for that too.

@@ -1,6 +1,6 @@
 #pragma once
 // Finalizes an upgrade, on an operator's request or when its time has come (ADR 0095). Every node runs one, because
-// the leader may be of a release without it; conditional writes order them. Owned by the node; any worker's coroutine.
+// the leader may be of the previous release; conditional writes order them. Owned by the node; any worker's coroutine.
 #include <boost/asio/awaitable.hpp>
 #include <cstdint>
 #include <functional>
@@ -38,13 +38,11 @@ class upgrade_service {
     node_records& records;
     const group_status& control_group;
     const member_book& members;
-    peer_rpc* peers;                     ///< null on a single node
-    std::int64_t wait_ms;                ///< until the automatic finalization; 0: never
-    std::function<void()> on_finalized;  ///< on the blocking pool
+    peer_rpc* peers;       ///< null on a single node
+    std::int64_t wait_ms;  ///< until the automatic finalization; 0: never
   };
 
-  /// `was_finalized`: whether the gate was fully open when the node began to start.
-  upgrade_service(parts with, bool was_finalized);
+  explicit upgrade_service(parts with);
   /// Waits briefly for the record, so that a new cluster has one before a node joins it. Not on a worker.
   void start();
   void stop() const { tasks_.cancel(); }
@@ -68,7 +66,6 @@ class upgrade_service {
 
   const parts with_;
   const std::int64_t started_ms_;
-  bool was_finalized_;
   std::int64_t next_warning_ms_ = 0;
   task_group tasks_;
 };

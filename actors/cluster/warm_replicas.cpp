@@ -12,7 +12,6 @@
 namespace waggle {
 namespace {
 constexpr std::int64_t abandoned_after_us = 15'000'000;  // the controller asks for a handover at least every 6 s
-constexpr std::uint32_t segment_transfer_since = 12;     // peer_wire::speaks
 constexpr std::chrono::milliseconds warming_interval{500};
 constexpr int fetch_failures_max = 3;  // then the replica builds for itself
 constexpr char poll_call = 'P', file_call = 'F', waive_call = 'W';
@@ -115,7 +114,6 @@ result<std::string> warm_replicas::answer_poll(std::uint64_t from, std::string_v
 
 bool warm_replicas::is_warm(group_id group, std::uint64_t member, const tenant_id& only) const {
   constexpr std::int64_t report_age_us_max = 5'000'000;
-  if (!with_.node.all_speak(segment_transfer_since)) return true;
   std::uint64_t known_to = 0;
   {
     const std::lock_guard guard(lock_);
@@ -161,7 +159,7 @@ bool warm_replicas::is_waived(group_id group, std::uint64_t member) {
 boost::asio::awaitable<void> warm_replicas::waive_wait(group_id group, std::uint64_t member) {
   constexpr int timeout_ms = 500;
   const std::uint64_t leader = with_.groups.find(group)->status->leader;
-  if (leader == 0 || !with_.node.all_speak(segment_transfer_since)) co_return;
+  if (leader == 0) co_return;
   std::string request(1, waive_call);
   byte_writer w(request);
   w.fixed(group.value);
@@ -201,12 +199,11 @@ task_group::task warm_replicas::watch() {
       const auto done = co_await std::move(scanning);
       scanned = done.has_value();
     }
-    const bool transfers = with_.node.all_speak(segment_transfer_since);
     for (const auto& shard : registry_.loaded())
-      if (!transfers || with_.groups.leads(shard->key.owner)) registry_.set_follows(shard->key, false);
+      if (with_.groups.leads(shard->key.owner)) registry_.set_follows(shard->key, false);
     std::erase_if(load_again_us_, [now = steady_us()](const auto& one) { return one.second <= now; });
     cold_shards_.set(static_cast<double>(pending_.size()));
-    if (transfers) start_polls();
+    start_polls();
   }
 }
 

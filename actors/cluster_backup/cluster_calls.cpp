@@ -89,7 +89,7 @@ cluster_calls::reply<std::string> cluster_calls::ask(std::uint64_t node, questio
   if (!lines_ || !lines_->reaches(node)) co_return failure(ec::not_ready, "Node " + std::to_string(node) + " is unreachable");
   auto reply = co_await lines_->exchange(node, "cluster-backup", std::move(body), call_timeout_ms);
   if (!reply) co_return failure(ec::not_ready, "Node " + std::to_string(node) + " is unreachable");
-  if (reply->status == peer_reply::unknown_method) co_return failure(ec::conflict, "Node " + std::to_string(node) + " runs an earlier version, or has backup.enabled off");
+  if (reply->status == peer_reply::unknown_method) co_return failure(ec::conflict, "Node " + std::to_string(node) + " has backup.enabled off");
   if (reply->status != peer_reply::ok) co_return failure(ec::not_ready, "Node " + std::to_string(node) + " is not ready");
   co_return std::move(reply->body);
 }

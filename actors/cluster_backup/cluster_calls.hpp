@@ -30,7 +30,7 @@ class cluster_calls {
       : rt_(rt), lines_(lines), packer_(packer), folder_(std::move(folder)), stop_(stop) {}
   std::uint64_t self() const { return lines_ ? lines_->self() : 0; }
 
-  /// NOT_READY: the node does not lead the tenant, or does not answer. CONFLICT: it is of an earlier version.
+  /// NOT_READY: the node does not lead the tenant, or does not answer. CONFLICT: it has backups turned off.
   reply<saved_tenant> pack(std::uint64_t node, std::string backup, tenant_id tenant);
   /// `source`: the node that has the files.
   reply<void> unpack(std::uint64_t node, std::uint64_t source, std::string backup, saved_tenant saved);

@@ -83,7 +83,6 @@ cluster_keeper::reply<void> cluster_keeper::keep(const cluster_job& job) {
 }
 
 cluster_keeper::reply<cluster_job> cluster_keeper::begin(cluster_job_kind kind, std::string backup, std::uint64_t source, cluster_manifest manifest) {
-  if (!with_.all_understand()) co_return failure(ec::conflict, "A node runs an earlier version that does not support cluster backups; upgrade all nodes first");
   const auto others = co_await jobs();
   if (!others) co_return others.error();
   cluster_job job;

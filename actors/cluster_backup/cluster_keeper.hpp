@@ -33,7 +33,6 @@ class cluster_keeper {
     archive_reader::bounds bounds;
     std::string node_id;
     metric_registry& metrics;
-    std::function<bool()> all_understand;  ///< no node of an earlier version is left
     const restore_watch& restoring;
     job_supervisor& runners;
     const tenant_grants& grants;

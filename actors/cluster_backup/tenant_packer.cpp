@@ -3,14 +3,12 @@
 #include <algorithm>
 
 #include "actors/backup/graph_source.hpp"
-#include "actors/protocol/peer_headers.hpp"
 #include "actors/runtime/jobs.hpp"
 #include "base/checksum.hpp"
 #include "storage/apply/account.hpp"
 #include "storage/apply/records.hpp"
 #include "storage/backup/native_writer.hpp"
 #include "storage/log/operation.hpp"
-#include "storage/format_gate.hpp"
 
 namespace waggle {
 namespace {
@@ -241,8 +239,8 @@ tenant_packer::reply<void> tenant_packer::bring_usage(const std::string& backup,
   const one_moment before(0), month(first_ms_of(used.month));
   ledger then(with_.node, with_.book.groups(), before), later(with_.node, with_.book.groups(), month);
   count_reads_op first{{{saved.tenant, used.searches, used.requests - in_month, used.cpu_us, used.bytes_in, used.bytes_out}}};
-  if (with_.node.all_speak(peer_wire::models_since)) first.lines.front().models = used.models;
-  if (with_.node.all_speak(format_gate::release_0_3)) first.lines.front().total_cpu_us = used.total_cpu_us;
+  first.lines.front().models = used.models;
+  first.lines.front().total_cpu_us = used.total_cpu_us;
   const auto first_id = usage_entry(backup, saved.tenant, "before");
   auto entered = co_await then.enter_reads(group, std::move(first), first_id);
   if (!entered || !entered->ids.empty()) co_return entered ? moved : entered.error();

@@ -2,7 +2,6 @@
 
 #include "actors/client/refusal.hpp"
 #include "actors/operations/write_support.hpp"
-#include "actors/protocol/peer_headers.hpp"
 #include "actors/protocol/write_command.hpp"
 #include "actors/runtime/spare_memory.hpp"
 #include "storage/apply/graph_header.hpp"
@@ -158,7 +157,6 @@ reply<void> graph_session::wait_until_committed(const tenant_graph::newest& head
 }
 
 reply<write_turn> graph_session::begin_write(bool settled) {
-  if (auto known = all_know_newest_operations(*call_, peer_wire::graph_since); !known) co_return known.error();
   write_turn turn;
   turn.lock = co_await graph_->writers.acquire(call_->scope.deadline_ms());
   if (!turn.lock) co_return waited_too_long();

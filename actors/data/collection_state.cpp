@@ -164,7 +164,7 @@ class collection_state final : public collection_actor::base, public tenanted {
     entry.owner = record_->owner;
     entry.collection = record_->id;
     entry.request = request_id_of(record_->owner, command->request_key);
-    if (!entry.request.is_nil()) entry.retention = node_.retention_for_entries();
+    if (!entry.request.is_nil()) entry.retention = node_.request_ids;
     entry.fingerprint = command->fingerprint;
     entry.time_ms = node_.time.unix_ms();
     entry.limits = command->limits;

@@ -5,7 +5,6 @@
 
 #include "actors/data/shard_memory.hpp"
 #include "base/log.hpp"
-#include "storage/format_gate.hpp"
 #include "storage/schema/collection_schema.hpp"
 #include "storage/seal/guard.hpp"
 #include "storage/segment/segment_file.hpp"
@@ -59,7 +58,7 @@ bool disk_mode::can_shrink(const collection_record& of) const {
 }
 
 bool disk_mode::choose(const collection_record& of) {
-  if (!allows_disk_mode(node_.blocks) || !can_shrink(of)) return false;
+  if (!node_.blocks || !can_shrink(of)) return false;
   chosen_ = true;
   return true;
 }
@@ -73,9 +72,7 @@ bool disk_mode::is_outdated(const collection_record& of, const shard_core& core)
   return note_size(of, core.live_rows(), core.live_bytes()) || (!core.config().blocks && is_on(of));
 }
 
-bool disk_mode::is_on(const collection_record& of) const {
-  return allows_disk_mode(node_.blocks) && (chosen_ || of.schema()->on_disk());
-}
+bool disk_mode::is_on(const collection_record& of) const { return node_.blocks && (chosen_ || of.schema()->on_disk()); }
 
 void disk_mode::apply(const collection_record& of, shard_config& config) const {
   const bool on_disk = is_on(of);
@@ -102,10 +99,6 @@ config_fitter disk_mode::fitter(std::shared_ptr<const collection_record> of) con
   };
 }
 
-bool allows_disk_mode(const std::shared_ptr<block_cache>& blocks) {
-  return blocks && format_gate::allows(format_gate::release_0_3);
-}
-
 bool outgrows_memory(const collection_record& of, std::uint64_t points, std::uint64_t bytes, bool encrypted,
                      const memory_budget& budget) {
   const auto in_memory = estimate_code_bytes(of.config, points) + (encrypted ? bytes : 0);
@@ -116,7 +109,7 @@ bool outgrows_memory(const collection_record& of, std::uint64_t points, std::uin
 std::uint64_t estimate_load(const node_services& node, const collection_record& of, const shard_counters& held) {
   const bool encrypted = guard_of(node.data_dir).has_value();
   const bool chosen = outgrows_memory(of, held.points, held.bytes, encrypted, *node.memory);
-  if (!allows_disk_mode(node.blocks) || !(chosen || of.schema()->on_disk()))
+  if (!node.blocks || !(chosen || of.schema()->on_disk()))
     return estimate_load_bytes(of.config, held.points, held.bytes, encrypted);
   const auto bytes = estimate_load_bytes(config_on_disk(of.config, chosen), held.points, held.bytes, false);
   if (!encrypted) return bytes;

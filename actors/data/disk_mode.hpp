@@ -21,7 +21,7 @@ class disk_mode {
   /// The size of one shard.
   bool note_size(const collection_record& of, std::uint64_t points, std::uint64_t bytes);
 
-  /// The same, or the upgrade has been finalized since the last `apply`.
+  /// The same, or the shard is not yet in the mode that it should have.
   bool is_outdated(const collection_record& of, const shard_core& core);
 
   /// Whether `choose` would free memory.
@@ -40,8 +40,6 @@ class disk_mode {
   bool chosen_ = false;
 };
 
-/// Until an upgrade is finalized, every shard stays in memory.
-bool allows_disk_mode(const std::shared_ptr<block_cache>& blocks);
 /// Whether the indexes of so many points would take more than half of the budget in the collection's own mode, and less
 /// in the mode that the node can choose.
 bool outgrows_memory(const collection_record& of, std::uint64_t points, std::uint64_t bytes, bool encrypted,

@@ -11,7 +11,6 @@
 #include "storage/apply/parents.hpp"
 #include "storage/apply/rehearsal.hpp"
 #include "storage/apply/write_overlay.hpp"
-#include "storage/format_gate.hpp"
 #include "storage/log/entry_codec.hpp"
 
 namespace waggle {
@@ -43,8 +42,7 @@ bool entry_proposer::needs_staging(const write_command& command) const {
     return std::max(sizeof(float) * record_->config.dimension,
                     record_->config.is_graph() ? 0 : std::min(mean, guessed_bytes_max));
   };
-  return exceeds_one_entry(command, point_bytes, node_.bounds_entries()) && can_be_staged(command.ops) &&
-         node_.all_speak(format_gate::release_0_3);
+  return exceeds_one_entry(command, point_bytes, node_.bounds_entries()) && can_be_staged(command.ops);
 }
 
 void entry_proposer::send(std::string entry, bool grows, const write_answer& then) {

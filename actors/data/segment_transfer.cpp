@@ -234,9 +234,8 @@ result<void> segment_fetch::reserve(const collection_record& record, const shard
   // An encrypted file is held in memory as a whole; of others, only the codes are.
   const bool short_codes = record.config.quantization == "binary" || record.config.quantization == "pq";
   const bool encrypted = guard_of(shard_.directory).has_value();
-  const bool on_disk =
-      allows_disk_mode(blocks_) &&
-      (record.schema()->on_disk() || outgrows_memory(record, own_size.points, own_size.bytes, encrypted, memory_));
+  const bool on_disk = blocks_ && (record.schema()->on_disk() ||
+                                   outgrows_memory(record, own_size.points, own_size.bytes, encrypted, memory_));
   const auto heap = on_disk ? bytes / 12 : encrypted ? bytes + bytes / 3 : bytes / (short_codes ? 16 : 3);
   charge_ = memory_charge(memory_, memory_use::loads);
   if (memory_.has_spare(heap))

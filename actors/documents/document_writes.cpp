@@ -14,7 +14,6 @@
 #include "base/crypto.hpp"
 #include "storage/apply/records.hpp"
 #include "storage/chunk_stage.hpp"
-#include "storage/format_gate.hpp"
 #include "storage/payload/filter_builder.hpp"
 #include "storage/payload/payload.hpp"
 #include "storage/schema/collection_schema.hpp"
@@ -69,7 +68,6 @@ class document_put {
   }
 
   reply<void> admit() {
-    if (!c_.db.all_speak(format_gate::release_0_3)) co_return format_gate::not_finalized("A document");
     if (const auto opened = co_await reopen(); !opened) co_return opened;
     auto checking = ops::has_model(reader_->record()) ? check_model() : check_without_model();
     if (const auto may = co_await std::move(checking); !may) co_return may;

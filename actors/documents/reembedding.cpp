@@ -11,7 +11,6 @@
 #include "actors/operations/write_support.hpp"
 #include "base/checksum.hpp"
 #include "base/crypto.hpp"
-#include "storage/format_gate.hpp"
 #include "storage/schema/notes_document.hpp"
 #include "storage/vector_codec.hpp"
 
@@ -351,7 +350,6 @@ reply<reembedding_progress> reembed(ops::context& c, embedding_jobs& jobs, const
   for (const std::string_view function : {"create_collection", "delete_collection"})
     if (auto may = c.checks.authorize(*c.who, 'C', function); !may) co_return may.error();
   if (auto may = c.checks.authorize(*c.who, 'W', "batch_insert_texts"); !may) co_return may.error();
-  if (!c.db.all_speak(format_gate::release_0_3)) co_return format_gate::not_finalized("Embedding anew");
   if (auto known = check_provider(c.db.providers(), provider); !known) co_return known.error();
   auto decoded = base64url_decode(cursor);
   if (!decoded) co_return failure::validation("cursor", "is not a `cursor` of this route");

@@ -24,7 +24,7 @@ failure io(const std::filesystem::path& path, const char* act) {
 
 /// All of it under its name and on disk, or nothing; 0600 from its first byte on.
 result<void> write_private(const std::filesystem::path& path, const std::string& secret) {
-  const auto stored = secret_file::encrypt_if_finalized(path, secret);
+  const auto stored = secret_file::encrypt(path, secret);
   if (!stored) return stored.error();
   const auto text = *stored + "\n";
   auto temporary = path;

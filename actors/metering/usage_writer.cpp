@@ -5,7 +5,6 @@
 #include <map>
 
 #include "base/uuid.hpp"
-#include "storage/format_gate.hpp"
 
 namespace waggle {
 namespace {
@@ -63,7 +62,6 @@ boost::asio::awaitable<bool> usage_writer::write_all(std::vector<entry> list) {
 std::vector<usage_writer::entry> usage_writer::take_some() {
   const std::lock_guard guard(lock_);
   auto lines = meter_.take(tenants_per_entry);
-  if (!format_gate::allows(format_gate::release_0_3)) return keep(std::move(lines));
   // Followers' applies, and builds, come without a request.
   for (const auto& tenant : rt_.internal_scheduler().take_busy_tenants())
     if (is_annex(tenant))
@@ -97,7 +95,7 @@ std::vector<usage_writer::entry> usage_writer::keep(std::vector<count_reads_op::
   std::map<group_id, std::vector<count_reads_op::line>> by_home;
   for (auto& line : lines) {
     if (line.requests + line.searches + line.bytes_in + line.bytes_out != 0 || line.models.any()) line.cpu_us += rt_.take_cpu_us(line.tenant);
-    if (format_gate::allows(format_gate::release_0_3)) line.total_cpu_us += rt_.internal_scheduler().take_total_cpu_us(line.tenant);
+    line.total_cpu_us += rt_.internal_scheduler().take_total_cpu_us(line.tenant);
     by_home[book_.groups().home_of(line.tenant).id].push_back(line);
   }
   std::vector<entry> made;

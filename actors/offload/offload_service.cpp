@@ -1,7 +1,5 @@
 #include "actors/offload/offload_service.hpp"
 
-#include "storage/format_gate.hpp"
-
 namespace waggle {
 namespace {
 /// The rest of a request's time is for its answer, which should not be a 504.
@@ -32,9 +30,7 @@ offload_service::offload_service(parts given)
       offloads_(with_, given.db),
       onloads_(with_, cache_),
       sweeper_({with_, cache_, offloads_, onloads_, given.idle_ms, given.retention_ms, std::move(given.erased_ms),
-                [&node = given.node, is_paused = std::move(given.is_paused)] {
-                  return node.all_speak(format_gate::release_0_3) && !is_paused();
-                }},
+                std::move(given.is_paused)},
                given.metrics) {
   given.db.reach_bucket_by(*this);
   with_.node.kv.read_offloaded_by(&cache_);
@@ -113,7 +109,6 @@ offload_reply<void> offload_service::onload(call_context& scope, const collectio
 
 offload_reply<bool> offload_service::offload_tenant(tenant_id owner, wait_time patience) {
   if (!with_.bucket()) co_return failure(ec::conflict, "No bucket to offload to: offload.s3.endpoint is not set");
-  if (!with_.node.all_speak(format_gate::release_0_3)) co_return format_gate::not_finalized("Offloading");
   const auto running = offloads_.start(owner, 0);
   const auto outcome = co_await running->wait(patience);
   // The group's new leader has abandoned the upload. It gets the next call, and begins again.

@@ -210,7 +210,7 @@ boost::asio::awaitable<void> offload_sweeper::offload_idle(const std::vector<ten
     const std::function<bool()> has_room = [&offloads] { return offloads.running() < at_once; };
     if (now_us >= until_us) co_return;
     const bool goes_on = co_await with_.tasks.wait(offloads.ended, has_room, wait_time(until_us - now_us));
-    if (!goes_on || !has_room() || !parts_.may_offload()) co_return;
+    if (!goes_on || !has_room() || parts_.is_paused()) co_return;
     attempts_[line.owner] = {offloads.start(line.owner, parts_.idle_ms), with_.node.time.steady_us()};
   }
 }

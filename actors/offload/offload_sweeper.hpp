@@ -23,7 +23,7 @@ class offload_sweeper {
     std::int64_t idle_ms;  ///< 0: only an operator offloads
     std::int64_t retention_ms;
     std::function<std::int64_t(const tenant_id&)> erased_ms;
-    std::function<bool()> may_offload;
+    std::function<bool()> is_paused;
   };
   offload_sweeper(parts given, metric_registry& metrics);
 

@@ -6,10 +6,8 @@
 #include "actors/operations/shard_questions.hpp"
 #include "actors/operations/vector_source.hpp"
 #include "actors/operations/write_support.hpp"
-#include "actors/protocol/peer_headers.hpp"
 #include "actors/protocol/write_command.hpp"
 #include "base/uuid.hpp"
-#include "storage/format_gate.hpp"
 #include "storage/index/encoding.hpp"
 #include "storage/json/collection_request.hpp"
 #include "storage/json/schema_request.hpp"
@@ -32,12 +30,7 @@ reply<std::vector<snapshot_record>> snapshots_of(context& c, const std::string& 
 /// PRECONDITION_FAILED unless it has the snapshots that `kept` names.
 reply<write_outcome> delete_with_snapshots(context& c, std::string name, precondition_op kept, std::string_view step) {
   auto command = command_of(c, delete_collection_op{}, step);
-  if (c.db.all_speak(format_gate::release_0_3)) {
-    command->ops.emplace(command->ops.begin(), std::move(kept));
-  } else if (kept.snapshots.empty()) {
-    const auto present = co_await snapshots_of(c, name);
-    if (present && !present->empty()) co_return failure(ec::precondition_failed);
-  }
+  command->ops.emplace(command->ops.begin(), std::move(kept));
   co_return co_await c.db.write(c.scope, std::move(name), std::move(command));
 }
 
@@ -46,24 +39,19 @@ reply<write_outcome> delete_with_snapshots(context& c, std::string name, precond
 reply<write_outcome> create_collection(context& c, wanted_collection& wanted) {
   auto& config = wanted.config;
   if (config.embedding_provider == no_provider && !c.db.providers().is_remote(config.embedding_provider)) {
-    if (auto may = all_know_newest_operations(c, format_gate::release_0_3); !may) co_return may.error();
     wanted.notes.vector_source = name_of(vector_origin::client);
   } else {
     if (config.dimension == 0) config.embedding_provider = "bm25";  // there is no vector to embed into
     if (auto fits = c.db.providers().check(config.embedding_provider, config.dimension); !fits) co_return fits.error();
   }
-  if (config.has_new_vector_kinds())
-    if (auto may = all_know_newest_operations(c, peer_wire::named_vectors_since); !may) co_return may.error();
   if (wanted.strict_replication)
     if (auto fits = c.db.check_replicas(c.scope, "replication_factor", config.replication_factor); !fits)
       co_return fits.error();
   if (auto fits = c.db.check_replicas(c.scope, "write_consistency_factor", config.write_consistency_factor); !fits)
     co_return fits.error();
-  if (auto added = add_creation_notes(c, config, wanted.notes); !added) co_return added.error();
+  add_creation_notes(c, config, wanted.notes);
   auto notes = wanted.notes.text();
   if (!notes) co_return notes.error();
-  if (!notes->empty())
-    if (auto may = all_know_newest_operations(c); !may) co_return may.error();
   co_return co_await make_collection(c, std::move(config), {}, std::move(*notes));
 }
 
@@ -86,11 +74,6 @@ reply<write_outcome> delete_collection(context& c, const std::string& name) {
 }
 
 reply<write_outcome> alter_collection(context& c, const std::string& name, operation change, std::string_view step) {
-  constexpr std::uint32_t encodings_since = 6;  // peer_wire::speaks
-  result<void> supported;
-  if (holds_one_of<set_index_op, set_ttl_op>(change)) supported = all_know_newest_operations(c);
-  if (holds_one_of<set_encoding_op>(change)) supported = all_know_newest_operations(c, encodings_since);
-  if (!supported) co_return supported.error();
   auto command = command_of(c, std::move(change), step);
   co_return co_await c.db.write(c.scope, name, std::move(command));
 }
@@ -140,7 +123,6 @@ reply<bool> reencode(context& c, const std::string& name, const std::string& qua
 
 reply<void> change_aliases(context& c, change_aliases_op& op, const std::vector<std::string>& known_by,
                            bool only_deletes) {
-  if (auto may = all_know_newest_operations(c); !may) co_return may.error();
   for (const auto& name : known_by) {
     const auto found = co_await c.db.open_catalog(c.scope, name);
     if (!found && found.error().code == ec::collection_not_found) continue;
@@ -184,7 +166,7 @@ reply<empty_list> empty_collections(context& c, bool remove) {
   const auto candidates = std::exchange(empty.names, {});
   for (const auto& name : candidates) {
     auto command = command_of(c, delete_collection_op{.only_empty = true}, name);
-    if (c.db.all_speak(format_gate::release_0_3)) command->ops.emplace(command->ops.begin(), precondition_op{});
+    command->ops.emplace(command->ops.begin(), precondition_op{});
     // Someone may have filled or deleted it since the listing: not empty, not ours to remove.
     if (const auto done = co_await c.db.write(c.scope, name, std::move(command)); done) empty.names.push_back(name);
   }
@@ -210,8 +192,6 @@ reply<std::vector<snapshot_record>> list_snapshots(context& c, const collection_
 }
 
 reply<void> delete_snapshot(context& c, const std::string& name, const std::string& id) {
-  constexpr std::uint32_t deletes_since = 12;  // peer_wire::speaks
-  if (auto known = all_know_newest_operations(c, deletes_since); !known) co_return known.error();
   const auto archived = co_await find_archived_snapshot(c, name, id);
   if (!archived) co_return archived.error();
   auto command = command_of(c, delete_snapshot_op{id});
@@ -231,14 +211,11 @@ reply<snapshot_record> create_snapshot(context& c, const std::string& name) {
   if (before && before->size() >= snapshots_max && std::ranges::count(*before, id, &snapshot_record::id) == 0)
     co_return failure(ec::conflict, "The collection has 1000 snapshots; delete one");
   auto wanted = command_of(c, create_snapshot_op{.snapshot = id});
-  constexpr std::uint32_t keeps_indexes_since = 11;  // peer_wire::speaks
-  if (all_know_newest_operations(c, keeps_indexes_since)) {
-    const auto reader = co_await c.db.open(c.scope, name, false);
-    if (!reader) co_return reader.error();
-    auto schemas = index_schemas_in((*reader)->record().notes);
-    if (!schemas) co_return schemas.error();
-    wanted->ops.emplace_back(snapshot_indexes_op{id, std::move(*schemas)});
-  }
+  const auto reader = co_await c.db.open(c.scope, name, false);
+  if (!reader) co_return reader.error();
+  auto schemas = index_schemas_in((*reader)->record().notes);
+  if (!schemas) co_return schemas.error();
+  wanted->ops.emplace_back(snapshot_indexes_op{id, std::move(*schemas)});
   auto done = co_await c.db.write(c.scope, name, std::move(wanted));
   // Some shards may have it, and without a request id no retry can complete it.
   if (!done && c.scope.reads_elsewhere() && c.scope.request_key().empty())
@@ -269,8 +246,7 @@ reply<write_outcome> restore_snapshot(context& c, const std::string& name, const
   // Of shards in several groups some may have it and others not. Those that have must not go back alone.
   if (c.scope.reads_elsewhere() && snapshot == list->end()) co_return failure(ec::snapshot_not_found);
   auto wanted = command_of(c);
-  if (only_if != nullptr && !c.scope.reads_elsewhere() && c.db.all_speak(format_gate::release_0_3))
-    wanted->ops.emplace_back(*only_if);
+  if (only_if != nullptr && !c.scope.reads_elsewhere()) wanted->ops.emplace_back(*only_if);
   std::shared_ptr<write_command> afterwards;
   if (snapshot != list->end() && snapshot->index_schemas) {
     const auto reader = co_await c.db.open(c.scope, name, false);

@@ -29,9 +29,8 @@ struct collection_notes {
   result<std::string> text() const;
 };
 result<collection_notes> notes_of(const collection_record& record);
-/// Adds what every new collection notes: the default text analysis unless it has one, and its provider's model. While a
-/// node runs an earlier version, it adds nothing, and is CONFLICT for a chosen analysis.
-result<void> add_creation_notes(const context& c, const collection_config& config, collection_notes& notes);
+/// Adds what every new collection notes: the default text analysis unless it has one, and its provider's model.
+void add_creation_notes(const context& c, const collection_config& config, collection_notes& notes);
 /// "" if the collection does not know it.
 std::string embedding_model_of(const collection_record& record);
 inline vector_catalog catalog_of(const collection_config& config, const collection_notes& notes) {

@@ -38,8 +38,4 @@ struct context {
   const gate& checks;
 };
 
-/// CONFLICT while a node of the cluster runs a version that can't apply the log's newest operations, known `since`
-/// (peer_wire::speaks).
-result<void> all_know_newest_operations(const context& c, std::uint32_t since = 4);
-
 }  // namespace waggle::ops

@@ -105,7 +105,6 @@ std::size_t add_ends(write_command& command) {
 
 /// The outcome tells of the points only, as if each had been written once.
 reply<write_outcome> insert_with_ends(context& c, std::string name, std::shared_ptr<write_command> command, std::size_t ends) {
-  if (auto known = all_know_newest_operations(c); !known) co_return known.error();
   auto done = co_await insert_plain(c, std::move(name), std::move(command));
   if (!done || done->items.size() < ends) co_return done;
   const auto points = done->items.size() - ends;

@@ -118,13 +118,12 @@ reply<write_outcome> stage_and_commit(match_round& write, match_queue& matches, 
 
 /// Skips points that change meanwhile. A retried request reports what its first attempt did.
 reply<void> commit_matches(match_round& write, match_queue& matches) {
-  constexpr std::uint32_t stages_since = 12;  // peer_wire::speaks
   auto& c = write.run.c;
   const bool keyed = !c.scope.request_key().empty();
   if (matches.empty() && !keyed) co_return result<void>();
   result<write_outcome> done = failure(ec::internal_error);
   delete_points_op all;
-  if (matches.fits_single_entry() || !c.db.all_speak(stages_since)) {
+  if (matches.fits_single_entry()) {
     for (matches.take(all, true); !matches.has_read_all(); matches.take(all, true))
       if (const auto filled = co_await fill_matches(c, matches, write.check); !filled) co_return filled;
     operation op = all;

@@ -2,10 +2,8 @@
 #include "actors/operations/collections.hpp"
 #include "actors/operations/conflict_backoff.hpp"
 #include "actors/operations/write_support.hpp"
-#include "actors/protocol/peer_headers.hpp"
 #include "actors/protocol/write_command.hpp"
 #include "base/text_out.hpp"
-#include "storage/format_gate.hpp"
 #include "storage/payload/payload.hpp"
 #include "storage/schema/notes_document.hpp"
 #include "storage/text/analysis_settings.hpp"
@@ -79,19 +77,15 @@ std::string embedding_model_of(const collection_record& record) {
   return record.schema()->embedding_model();
 }
 
-result<void> add_creation_notes(const context& c, const collection_config& config, collection_notes& notes) {
-  if (auto known = all_know_newest_operations(c, peer_wire::text_analysis_since); !known) return notes.text_analysis.empty() ? result<void>() : known;
+void add_creation_notes(const context& c, const collection_config& config, collection_notes& notes) {
   if (notes.text_analysis.empty()) notes.text_analysis = "{}";
   notes.embedding_model = c.db.providers().model(config.embedding_provider);
-  notes.roles = roles_of_new_collection(c, config.embedding_provider);
-  return {};
+  notes.roles = c.db.providers().roles(config.embedding_provider);
 }
 
 reply<bool> change_text_analysis(context& c, const std::string& name, const collection_reader& reader, json_value settings) {
-  if (auto known = all_know_newest_operations(c, peer_wire::text_analysis_since); !known) co_return known.error();
   const auto wanted = read_text_analysis(settings);
   if (!wanted) co_return wanted.error();
-  if (wanted->fields && !c.db.all_speak(format_gate::release_0_3)) co_return format_gate::not_finalized("text_analysis.fields");
   const auto before = reader.schema();
   auto changing = change_notes(c, name, [settings](collection_notes& notes) {
     notes.text_analysis = settings.to_text();
@@ -102,7 +96,6 @@ reply<bool> change_text_analysis(context& c, const std::string& name, const coll
 }
 
 reply<std::uint64_t> change_notes(context& c, const std::string& name, std::function<result<void>(collection_notes&)> change) {
-  if (auto may = all_know_newest_operations(c); !may) co_return may.error();
   conflict_backoff retries(c.scope);
   for (int tries = 0;; ++tries) {
     auto reader = co_await c.db.open(c.scope, name, false);

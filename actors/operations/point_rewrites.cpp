@@ -7,7 +7,6 @@
 #include "actors/operations/queries.hpp"
 #include "actors/operations/rewrite_steps.hpp"
 #include "storage/apply/snapshot_task.hpp"
-#include "storage/format_gate.hpp"
 
 namespace waggle::ops {
 namespace {
@@ -66,8 +65,7 @@ void mark_piece_paid(write_run& run, const rewrite_piece& piece, const pending_r
 }
 
 rewrite_steps steps_of(write_run& run, const point_rewrite& rewrite) {
-  const bool can_stage = rewrite.of_payloads && run.c.db.all_speak(format_gate::release_0_3);
-  return {run, rewrite.of_payloads && !run.request.target.matching, can_stage};
+  return {run, rewrite.of_payloads && !run.request.target.matching, rewrite.of_payloads};
 }
 
 /// Payload edits that no single write can hold, as a write by filter (ADR 0069).
@@ -185,10 +183,8 @@ reply<void> rewrite_some(write_run& run, std::vector<std::string> ids, const poi
   pending.ids = std::move(ids);
   auto reader = run.reader;
   conflict_backoff retries(c.scope);
-  // Steps are remembered by their number, so the pieces of the previous release stay until the upgrade is finalized.
-  constexpr std::uint64_t piece_bytes_max = 32U << 20, released_piece_points = 500;
-  const bool stages = steps.is_atomic();
-  const holding most{rewrite.of_payloads && !stages ? released_piece_points : UINT64_MAX, piece_bytes_max};
+  constexpr std::uint64_t piece_bytes_max = 32U << 20;
+  const holding most{UINT64_MAX, piece_bytes_max};
   for (int tries = 0; !pending.ids.empty(); ++tries) {
     if (tries > 0)
       if (const auto waited = co_await retries.wait(); !waited) co_return waited;
@@ -207,7 +203,7 @@ reply<void> rewrite_some(write_run& run, std::vector<std::string> ids, const poi
       auto next = co_await std::move(planning);
       if (!next) co_return next.error();
       if (next->end < pending.ids.size()) steps.include_all_shards();
-      if (stages && next->end < pending.ids.size()) {
+      if (rewrite.of_payloads && next->end < pending.ids.size()) {
         const std::set<std::string> distinct(pending.ids.begin(), pending.ids.end());
         payload_staging staging(run, rewrite, reader, must_exist, steps.next_name());
         auto writing = staging.write(std::vector(distinct.begin(), distinct.end()), nullptr);
@@ -248,7 +244,7 @@ reply<void> rewrite_matches(write_run& run, const point_rewrite& rewrite) {
   auto matches = co_await select_matches(run, unchecked, 0);
   if (!matches) co_return matches.error();
   auto steps = steps_of(run, rewrite);
-  if (steps.is_atomic() && !matches->has_read_all()) {
+  if (rewrite.of_payloads && !matches->has_read_all()) {
     payload_staging staging(run, rewrite, run.reader, false, steps.next_name());
     auto writing = staging.write({}, &*matches);
     auto left = co_await std::move(writing);

@@ -13,7 +13,6 @@
 #include "actors/operations/query_stages.hpp"
 #include "actors/operations/uuid_ids.hpp"
 #include "actors/operations/write_support.hpp"
-#include "storage/format_gate.hpp"
 #include "storage/payload/uuid.hpp"
 #include "storage/shard/stored_vectors.hpp"
 #include "storage/vector_codec.hpp"
@@ -106,9 +105,6 @@ reply<void> resolve(context& c, const open_collection& in, std::span<query_reque
   result<void> fine;
   for (auto& q : queries)
     each_step(q.root, [&](query_step& step) {
-      constexpr std::uint32_t shards_score_since = 12;  // peer_wire::speaks
-      if (in.reader->record().spread && step.compares_examples() && step.what != query_step::kind::best_score)
-        if (auto known = all_know_newest_operations(c, shards_score_since); !known) fine = std::move(known);
       if (step.order) step.order->follow_index(in.filters());
       if (auto chosen = choose_target(step, in); !chosen) fine = std::move(chosen);
       if (step.lookup_from == in.config().name || step.lookup_from == in.name) {
@@ -283,18 +279,7 @@ result<void> check_orders(const open_collection& in, query_step& root) {
   return fine;
 }
 
-/// All shards must read a filter alike.
-filter_dialect dialect_for(const context& c, const collection_record& record) {
-  if (!record.spread || c.db.all_speak(format_gate::release_0_3)) return filter_dialect::qdrant;
-  return all_nodes_know_dialect(c) ? filter_dialect::qdrant_0_2 : filter_dialect::native;
-}
-
 }  // namespace
-
-bool all_nodes_know_dialect(const context& c) {
-  constexpr std::uint32_t known_since = 11;  // peer_wire::speaks
-  return all_know_newest_operations(c, known_since).has_value();
-}
 
 result<filter> open_collection::read_filter(const json_value& body) const {
   if (body["filter"].missing()) return filter();
@@ -307,8 +292,7 @@ reply<open_collection> open(context& c, std::string name, bool views) {
   const auto& record = (*reader)->record();
   auto schema = record.schema();
   auto vectors = catalog_of(record.config, *schema);
-  open_collection opened{std::move(*reader), std::move(name), std::move(vectors), std::move(schema),
-                         dialect_for(c, record)};
+  open_collection opened{std::move(*reader), std::move(name), std::move(vectors), std::move(schema)};
   co_return opened;
 }
 

@@ -9,19 +9,15 @@
 
 namespace waggle::ops {
 
-/// False while a node runs release 0.1.0, which knows neither the spellings of a UUID nor Qdrant's dialect of filters.
-bool all_nodes_know_dialect(const context& c);
-
 struct open_collection {
   reader_ptr reader;
   std::string name;  ///< as the caller gave it: perhaps an alias
   vector_catalog vectors;
   std::shared_ptr<const collection_schema> schema;
-  filter_dialect dialect = filter_dialect::qdrant;  ///< an earlier one while older nodes may hold its shards
 
   const collection_config& config() const { return reader->record().config; }
   /// Every filter of these operations is parsed in this context.
-  const filter_context& filters() const { return schema->filters(dialect); }
+  const filter_context& filters() const { return schema->filters(filter_dialect::qdrant); }
   /// The member `filter`; without one, every point matches.
   result<filter> read_filter(const json_value& body) const;
 };

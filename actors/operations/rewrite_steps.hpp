@@ -30,7 +30,6 @@ class rewrite_steps {
   rewrite_steps(write_run& run, bool of_listed_payloads, bool is_atomic)
       : run_(run), of_listed_payloads_(of_listed_payloads), is_atomic_(is_atomic) {}
 
-  bool is_atomic() const { return is_atomic_; }
   /// An empty entry must then be logged too, or a retry could fill its number.
   bool logs_empty_piece() const { return is_atomic_ && is_keyed() && next_ > 0; }
   /// Call before the first of several pieces. A shard must have seen every number before it gets a new one.

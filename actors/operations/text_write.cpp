@@ -6,7 +6,6 @@
 #include "actors/operations/write_support.hpp"
 #include "actors/protocol/write_command.hpp"
 #include "storage/apply/embedding_usage.hpp"
-#include "storage/format_gate.hpp"
 #include "storage/schema/collection_schema.hpp"
 
 namespace waggle::ops {
@@ -46,8 +45,7 @@ std::shared_ptr<write_command> text_write::command() {
 }
 
 bool text_write::is_metered_by_apply() const {
-  const bool billed = !c_.scope.who().tenant().is_nil() && c_.who && is_metered(*c_.who, c_.config);
-  return billed && c_.db.all_speak(format_gate::release_0_3);
+  return !c_.scope.who().tenant().is_nil() && c_.who && is_metered(*c_.who, c_.config);
 }
 
 reply<void> text_write::pay_ahead(const std::string& collection, embedded_sizes sizes) {

@@ -34,7 +34,7 @@ class text_write {
 
   context& c_;
   std::optional<bool> is_replay_;  ///< known once a remote provider is needed
-  embedded_sizes embedded_;        ///< until the command takes them, which it does in a finalized cluster
+  embedded_sizes embedded_;        ///< until the command takes them
 };
 
 }  // namespace waggle::ops

@@ -12,7 +12,6 @@
 #include "actors/protocol/write_command.hpp"
 #include "storage/apply/records.hpp"
 #include "storage/apply/vector_rules.hpp"
-#include "storage/format_gate.hpp"
 
 namespace waggle::ops {
 namespace {
@@ -267,10 +266,9 @@ reply<codes> transfer(context& c, const std::string& source, const std::string& 
   if (!items) co_return items.error();
   wish.items = std::move(*items);
   if (const auto admitted = co_await admit_bare_texts(c, wish, (*to)->record()); !admitted) co_return admitted.error();
-  const bool replaces = std::ranges::any_of(wish.items, [](const transfer_item& item) { return !item.replaced.ids.empty(); });
   // Apply cannot refuse a point that it would round: a replica that has lost the vector must reach the same outcome.
   const bool checks_here = remove && may_round((*from)->record().config.vectors, (*to)->record().config.vectors);
-  const bool at_home = !(*from)->record().spread && !(*to)->record().spread && !checks_here && (!replaces || c.db.all_speak(format_gate::release_0_3));
+  const bool at_home = !(*from)->record().spread && !(*to)->record().spread && !checks_here;
   auto work = at_home ? within_group(c, wish) : step_by_step(c, wish);
   auto done = co_await std::move(work);
   if (at_home && !wish.has_written && !done && done.error().code == ec::not_ready) {

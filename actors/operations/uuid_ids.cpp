@@ -85,8 +85,6 @@ reply<std::vector<std::string>> assign_stored_ids(context& c, const collection_r
                                                   std::vector<point*> points) {
   std::erase_if(points, [](const point* p) { return !canonical_uuid(p->id.str()); });
   if (points.empty()) co_return std::vector<std::string>();
-  // A node of release 0.1.0 finds a point only by the spelling that the client wrote.
-  const bool may_respell = all_nodes_know_dialect(c);
   auto work = c.db.read_disk(c.scope, [&]() -> result<std::vector<std::string>> {
     spellings_by_uuid wanted;
     for (const auto* p : points) add_spellings(p->id.str(), wanted);
@@ -97,7 +95,7 @@ reply<std::vector<std::string>> assign_stored_ids(context& c, const collection_r
       const auto& asked = uuids.emplace_back(p->id.str());
       const auto uuid = canonical_uuid(asked).value_or("");
       auto& spellings = (*stored)[uuid];
-      if (spellings.empty()) spellings.push_back(may_respell && has_mixed_case(asked) ? uuid : asked);
+      if (spellings.empty()) spellings.push_back(has_mixed_case(asked) ? uuid : asked);
       p->id = point_id::trusted(spellings.front(), false);
     }
     return uuids;

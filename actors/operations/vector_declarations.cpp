@@ -4,10 +4,8 @@
 #include "actors/operations/conflict_backoff.hpp"
 #include "actors/operations/write.hpp"
 #include "actors/operations/write_support.hpp"
-#include "actors/protocol/peer_headers.hpp"
 #include "actors/protocol/write_command.hpp"
 #include "base/text_out.hpp"
-#include "storage/format_gate.hpp"
 #include "storage/json/schema_request.hpp"
 
 namespace waggle::ops {
@@ -61,11 +59,11 @@ reply<void> undeclare_vector(context& c, const std::string& collection, const st
     if (!notes) co_return notes.error();
     auto command = command_of(c, change_vectors_op{{}, {name}, true}, "drop " + std::to_string(tries));
     command->ops.emplace_back(set_notes_op{std::move(*notes), record.notes});
-    if (c.db.all_speak(format_gate::release_0_3)) command->ops.emplace(command->ops.begin(), precondition_op{});
+    command->ops.emplace(command->ops.begin(), precondition_op{});
     const auto done = co_await c.db.write(c.scope, collection, std::move(command));
     if (done) co_return result<void>();
     if (done.error().code == ec::precondition_failed) co_return has_snapshots;
-    if (done.error().code != ec::conflict || !c.db.all_speak(peer_wire::named_vectors_since)) co_return done.error();
+    if (done.error().code != ec::conflict) co_return done.error();
     if (const auto waited = co_await retries.wait(); !waited) co_return waited.error();
   }
 }

@@ -5,7 +5,6 @@
 
 #include "actors/operations/collections.hpp"
 #include "storage/apply/snapshot_task.hpp"
-#include "storage/format_gate.hpp"
 #include "storage/payload/payload.hpp"
 #include "storage/text/embedding.hpp"
 
@@ -63,8 +62,7 @@ bool has_word_hashes(const point& stored) {
 }
 
 reply<void> note_vector_source(context& c, const collection_reader& reader, vector_origin source) {
-  if (known_vector_source(reader.record()) != vector_origin::automatic || !c.db.all_speak(format_gate::release_0_3))
-    co_return result<void>();
+  if (known_vector_source(reader.record()) != vector_origin::automatic) co_return result<void>();
   const auto json = '"' + std::string(name_of(source)) + '"';
   co_return co_await add_note(c, reader, "vector_source", json);
 }

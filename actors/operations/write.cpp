@@ -18,7 +18,7 @@ result<void> check_write(const write_run& run) {
     return failure::validation("filter", "must hold at least one condition");
   if (run.is_native() && (!request.condition.always() || !request.documents.empty()))
     return failure(ec::not_implemented, "A native write takes neither a condition nor documents");
-  return request.is<expiry_change>() ? all_know_newest_operations(run.c) : result<void>();
+  return {};
 }
 
 /// The points would keep the vectors of their old texts.

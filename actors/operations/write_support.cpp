@@ -10,7 +10,6 @@
 #include "actors/protocol/write_command.hpp"
 #include "base/checksum.hpp"
 #include "base/clock.hpp"
-#include "storage/format_gate.hpp"
 #include "storage/json/decoder.hpp"
 #include "storage/json/vector_request.hpp"
 #include "storage/schema/collection_schema.hpp"
@@ -57,7 +56,7 @@ reply<opened_collection> open_or_create(context& c, std::string name, std::vecto
     }
     std::erase_if(coming, [&config](const point* p) { return !p->vector.empty() && !check_vector(*config, p->vector); });
     if (const auto room = co_await check_room_for(c, std::move(coming), nullptr); !room) co_return room.error();
-    if (auto added = add_creation_notes(c, *config, notes); !added) co_return added.error();
+    add_creation_notes(c, *config, notes);
     auto noted = notes.text();
     if (!noted) co_return noted.error();
     auto made = co_await make_collection(c, std::move(*config), "create", std::move(*noted));
@@ -81,16 +80,12 @@ reply<collection_config> embedding_config(context& c, std::string name) {
   co_return default_config(c, name, std::nullopt);
 }
 
-embedding_roles roles_of_new_collection(const context& c, const std::string& provider) {
-  return c.db.all_speak(format_gate::release_0_3) ? c.db.providers().roles(provider) : embedding_roles();
-}
-
 reply<embedding_roles> roles_of(context& c, const collection_config& config) {
   if (!c.db.providers().is_remote(config.embedding_provider)) co_return embedding_roles();
   const auto reader = co_await c.db.open(c.scope, config.name, false);
   if (reader) co_return (*reader)->schema()->roles();
   if (reader.error().code != ec::collection_not_found) co_return reader.error();
-  co_return roles_of_new_collection(c, config.embedding_provider);
+  co_return c.db.providers().roles(config.embedding_provider);
 }
 
 result<void> check_has_default_vector(const collection_config& config) {
@@ -117,11 +112,6 @@ result<void> check_vector(const collection_config& config, const std::vector<flo
   if (config.measure != metric::cosine) return {};
   if (std::ranges::all_of(vector, [](float v) { return v == 0; })) return failure::validation("vector", "must not be all zero in a cosine collection");
   return {};
-}
-
-result<void> all_know_newest_operations(const context& c, std::uint32_t since) {
-  if (c.db.all_speak(since)) return {};
-  return format_gate::not_finalized("This operation");
 }
 
 std::shared_ptr<write_command> command_of(context& c, std::string_view step) {

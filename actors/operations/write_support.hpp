@@ -29,8 +29,6 @@ reply<opened_collection> open_or_create(context& c, std::string name, std::vecto
                                         creation_check check);
 /// The configuration of the collection, or the one that `open_or_create` would give it, for embedding texts: see `check_embedding_model`.
 reply<collection_config> embedding_config(context& c, std::string name);
-/// None until the upgrade is finalized, because an earlier version would not apply them.
-embedding_roles roles_of_new_collection(const context& c, const std::string& provider);
 /// Of the collection, or the ones that `open_or_create` would give it.
 reply<embedding_roles> roles_of(context& c, const collection_config& config);
 /// Dimension (400 DIMENSION_MISMATCH with details{expected,actual}) and, for cosine, a length that is not zero.

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/clock.hpp"
+#include "base/codec.hpp"
 
 namespace waggle {
 
@@ -13,6 +14,16 @@ boost::asio::awaitable<result<std::string>> peer_rpc::call(std::uint64_t peer, s
   if (!reply) co_return reply.error();
   if (reply->status != peer_reply::ok) co_return failure(ec::not_ready, "status " + std::to_string(reply->status));
   co_return std::move(reply->body);
+}
+
+boost::asio::awaitable<result<std::uint32_t>> peer_rpc::ask_version(std::uint64_t peer) {
+  constexpr int answer_ms_max = 3000;
+  auto pending = exchange(peer, "version", std::string(), answer_ms_max);
+  const auto reply = co_await std::move(pending);
+  if (!reply) co_return reply.error();
+  if (reply->status == peer_reply::unknown_method) co_return std::uint32_t{0};
+  if (reply->status != peer_reply::ok) co_return failure(ec::not_ready, reply->body);
+  co_return byte_reader(reply->body).fixed<std::uint32_t>();
 }
 
 int timeout_ms_until(std::int64_t steady_us) {

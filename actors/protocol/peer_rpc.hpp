@@ -30,14 +30,14 @@ class peer_rpc {
   virtual boost::asio::awaitable<result<peer_reply>> exchange(std::uint64_t peer, std::string_view method,
                                                               std::string body, int timeout_ms,
                                                               std::string_view proof = {}) = 0;
+  /// The protocol version of the program that the peer runs now; 0 for a release that cannot say. It fails like `call`.
+  boost::asio::awaitable<result<std::uint32_t>> ask_version(std::uint64_t peer);
 
   virtual std::uint64_t self() const = 0;
   /// The node's authentication mode (`peer_wire::mode_header`).
   virtual const std::string& mode() const = 0;
   /// Steady microseconds of a peer's last answer; 0: none since the start.
   virtual std::int64_t heard_us(std::uint64_t peer) const = 0;
-  /// peer_wire::speaks of its program, but no more than the upgrade gate allows.
-  virtual std::uint32_t speaks(std::uint64_t peer) const = 0;
   /// It has answered in the last three seconds, or is this node.
   virtual bool reaches(std::uint64_t peer) const = 0;
 };

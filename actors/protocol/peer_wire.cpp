@@ -8,7 +8,7 @@
 namespace waggle::peer_wire {
 namespace {
 constexpr std::uint8_t version = 2;  ///< 1: without groups
-constexpr std::uint8_t quota_reply_version = 3, proposal_reply_version = 4;
+constexpr std::uint8_t proposal_reply_version = 4;
 
 failure unreadable() { return failure(ec::corrupt_data); }
 
@@ -28,14 +28,6 @@ bool read_quota(byte_reader& r, write_outcome& outcome) {
   q.resets_at_ms = static_cast<std::int64_t>(r.varint());
   for (auto* to : {&q.entitlement_expired, &q.leased}) *to = r.fixed<std::uint8_t>() != 0;
   return q.type <= quota_type::graph_storage;
-}
-
-result<write_outcome> read_quota_reply(byte_reader& r) {
-  write_outcome outcome;
-  outcome.code = ec::quota_exceeded;
-  outcome.index = log_index(r.varint());
-  if (!read_quota(r, outcome) || !r.done()) return unreadable();
-  return outcome;
 }
 
 result<write_outcome> read_proposal_reply(byte_reader& r) {
@@ -168,18 +160,13 @@ std::string write_outcome_of(const result<write_outcome>& outcome) {
   return out;
 }
 
-std::string write_proposal_reply(const result<write_outcome>& outcome, std::uint32_t peer_speaks) {
-  if (!outcome || peer_speaks < (outcome->quota ? quota_refusals_since : whole_outcomes_since)) return write_outcome_of(outcome);
+std::string write_proposal_reply(const result<write_outcome>& outcome) {
+  if (!outcome) return write_outcome_of(outcome);
   std::string out;
   byte_writer w(out);
-  if (peer_speaks < whole_outcomes_since) {
-    w.fixed(quota_reply_version);
-    w.varint(outcome->index.value);
-  } else {
-    w.fixed(proposal_reply_version);
-    w.text(encode_outcome(*outcome, 0));
-    for (const bool flag : {outcome->repeated, outcome->quota.has_value()}) w.fixed(static_cast<std::uint8_t>(flag));
-  }
+  w.fixed(proposal_reply_version);
+  w.text(encode_outcome(*outcome, 0));
+  for (const bool flag : {outcome->repeated, outcome->quota.has_value()}) w.fixed(static_cast<std::uint8_t>(flag));
   if (outcome->quota) write_quota(w, *outcome);
   return out;
 }
@@ -187,7 +174,6 @@ std::string write_proposal_reply(const result<write_outcome>& outcome, std::uint
 result<write_outcome> read_outcome(std::string_view body) {
   byte_reader r(body);
   const auto written_as = r.fixed<std::uint8_t>();
-  if (written_as == quota_reply_version) return read_quota_reply(r);
   if (written_as == proposal_reply_version) return read_proposal_reply(r);
   if (written_as != version) return unreadable();
   if (r.fixed<std::uint8_t>() == 1) {

@@ -39,8 +39,8 @@ std::string write_tenants(const std::vector<tenant_id>& tenants);
 result<std::vector<tenant_id>> read_tenants(std::string_view body);
 
 std::string write_outcome_of(const result<write_outcome>& outcome);
-/// With `repeated` and `quota`, if the asking node's protocol version can read them (docs/internals/formats/proposal-reply.md).
-std::string write_proposal_reply(const result<write_outcome>& outcome, std::uint32_t peer_speaks);
+/// With `repeated` and `quota` (docs/internals/formats/proposal-reply.md).
+std::string write_proposal_reply(const result<write_outcome>& outcome);
 /// What was decided there; or that this can't be read.
 result<write_outcome> read_outcome(std::string_view body);
 

@@ -71,7 +71,7 @@ struct node_services : group_services {
   index_figures& index;
   int idle_hibernate_seconds = limits::idle_hibernate_seconds_default;  ///< without a request; 0: tenants never sleep
   recall_sampler* recall = nullptr;  ///< may be missing
-  /// Whether all nodes understand this protocol version (peer_wire::speaks), and the upgrade to it is finalized.
+  /// Whether all nodes understand this protocol version (storage/format_gate.hpp), and the upgrade to it is finalized.
   std::function<bool(std::uint32_t)> all_speak = [](std::uint32_t) { return true; };
   /// How many nodes vote in the tenant's primary group.
   std::function<std::size_t(const tenant_id&)> replicas_of = [](const tenant_id&) { return std::size_t{1}; };
@@ -86,11 +86,6 @@ struct node_services : group_services {
 
   /// Other tenants would wait for a large log entry.
   bool bounds_entries() const { return always_bounds_entries || rt.activity().is_shared(); }
-  /// What an entry with a request id carries: nothing while a member could not read it.
-  request_retention retention_for_entries() const {
-    constexpr std::uint32_t retention_since = 18;  // peer_wire::speaks
-    return all_speak(retention_since) ? request_ids : request_retention{};
-  }
 };
 
 /// Null for one that is at home.

@@ -1,7 +1,6 @@
 #include "actors/sharding/shard_retention.hpp"
 
 #include "storage/apply/shard_history.hpp"
-#include "storage/format_gate.hpp"
 #include "storage/log/operation.hpp"
 
 namespace waggle {
@@ -30,14 +29,12 @@ std::vector<shard_call> retention_calls(shard_call::kind what, const tenant_id& 
 }
 }  // namespace
 
-bool shard_retention::is_active() const { return enabled_ && node_.all_speak(format_gate::release_0_3); }
-
 result<shard_retention::plan> shard_retention::plan_for(const tenant_id& owner, const std::vector<spread_state>& states,
                                                         const kept_history& kept) const {
   const write_overlay store(node_.kv);
-  const bool active = is_active(), unwanted = !enabled_ && kept.window_ms == 0;
+  const bool unwanted = !enabled_ && kept.window_ms == 0;
   plan planned;
-  planned.allows_split = kept.window_ms == 0 || (kept.extended && active);
+  planned.allows_split = kept.window_ms == 0 || (kept.extended && enabled_);
   for (const auto& state : states) {
     if (state.now == spread_state::phase::retired) {
       const auto needed = history_needs(store, owner, state, kept);
@@ -46,13 +43,13 @@ result<shard_retention::plan> shard_retention::plan_for(const tenant_id& owner, 
     }
     if (state.now != spread_state::phase::serving) continue;
     result<std::vector<seq_no>> floors;
-    if (active && kept.window_ms != 0) floors = shard_versions_at(store, owner, state, kept.since);
+    if (enabled_ && kept.window_ms != 0) floors = shard_versions_at(store, owner, state, kept.since);
     if (!floors) return floors.error();
     for (std::size_t s = 0; s < state.shards.size(); ++s) {
       const auto& told = state.shards[s].told;
       const auto floor = kept.window_ms == 0 ? told.counters.last_seq : floors->empty() ? seq_no{} : (*floors)[s];
       if (unwanted && told.keeps_history) planned.steps.push_back(retention_step(spread_step::kind::release, state, s));
-      if (active && (!told.keeps_history || told.history_floor < floor))
+      if (enabled_ && (!told.keeps_history || told.history_floor < floor))
         planned.steps.push_back(retention_step(spread_step::kind::retain, state, s, floor));
     }
   }
@@ -84,7 +81,7 @@ boost::asio::awaitable<void> shard_retention::run(tenant_id owner, const plan& p
 
 boost::asio::awaitable<result<void>> shard_retention::start(tenant_id owner, const spread_state& state) {
   constexpr std::int64_t start_us_max = 20'000'000;
-  if (!is_active()) co_return result<void>();
+  if (!enabled_) co_return result<void>();
   auto calls = retention_calls(shard_call::kind::step, owner, for_each_shard(spread_step::kind::retain, state));
   const auto replies = co_await calls_.call_all(std::move(calls), steady_now_us() + start_us_max);
   co_return unless_failed(replies);

@@ -37,8 +37,6 @@ class shard_retention {
   boost::asio::awaitable<void> archive(tenant_id owner, const spread_state& state);
 
  private:
-  bool is_active() const;
-
   node_services& node_;
   shard_calls& calls_;
   const bool enabled_;

@@ -3,7 +3,6 @@
 #include "base/log.hpp"
 #include "storage/apply/account.hpp"
 #include "storage/apply/history.hpp"
-#include "storage/format_gate.hpp"
 
 namespace waggle {
 namespace {
@@ -97,14 +96,10 @@ bool spread_collections::is_claimed(const tenant_id& owner, collection_id collec
 }
 
 std::uint32_t spread_collections::shards_for(const spread_state& state) const {
-  constexpr std::uint32_t reshards_since = 12;  // peer_wire::speaks
   const auto shards = static_cast<std::uint32_t>(state.shards.size());
   holding total;
-  for (const auto& shard : state.shards) {
-    if (shard.told.bytes != shard.told.counters.bytes && !with_.node.all_speak(format_gate::release_0_3)) return shards;  // it has snapshots
-    total = total + holding{shard.told.counters.points, shard.told.counters.bytes};
-  }
-  const bool splits = with_.split.exceeded(total, shards) && may_spread() && with_.node.all_speak(reshards_since);
+  for (const auto& shard : state.shards) total = total + holding{shard.told.counters.points, shard.told.counters.bytes};
+  const bool splits = with_.split.exceeded(total, shards) && may_spread();
   return splits ? with_.split.shards_for(total, shards, with_.book.groups().size() - 1) : shards;
 }
 
@@ -125,7 +120,7 @@ result<spread_collections::chores> spread_collections::find_chores(const tenant_
   if (!retention) return retention.error();
   chores found{who, {}, {}, {}, std::move(*retention)};
   for (const auto& state : *states)
-    if (!state.is_dropped || !state.answers_retries(*states, position, with_.node.retention_for_entries(), with_.node.time.unix_ms())) found.states.push_back(state);
+    if (!state.is_dropped || !state.answers_retries(*states, position, with_.node.request_ids, with_.node.time.unix_ms())) found.states.push_back(state);
   for (auto& record : *records) {
     if (record.spread) {
       const auto state = std::ranges::find(found.states, record.spread->first, &spread_state::first);
@@ -140,9 +135,7 @@ result<spread_collections::chores> spread_collections::find_chores(const tenant_
     if (!now) return now.error();
     if (record.config.shard_count == 1 && !with_.split.exceeded({now->counters.points, now->counters.bytes}, 1)) continue;
     const auto shards = record.config.shard_count > 1 ? record.config.shard_count : with_.book.groups().size() - 1;
-    const auto snapshots = reader.snapshots();
-    if (!snapshots) return snapshots.error();
-    if (snapshots->empty() || with_.node.all_speak(format_gate::release_0_3)) found.to_spread.emplace_back(std::move(record), shards);
+    found.to_spread.emplace_back(std::move(record), shards);
   }
   return found;
 }
@@ -174,7 +167,7 @@ spread_collections::reply<spread_collections::chores> spread_collections::load_c
 /// Another number when this node leads others, or may do more for them.
 std::uint64_t spread_collections::leadership() const {
   const auto& groups = with_.book.groups();
-  std::uint64_t number = 4 * groups.homes_version().value_or(0) + 2 * with_.node.all_speak(format_gate::release_0_3) + may_spread();
+  std::uint64_t number = 2 * groups.homes_version().value_or(0) + may_spread();
   for (const auto& group : groups) number = number * 1'000'003 + (group.status->leads ? group.status->term.load() : 0);
   return number;
 }

@@ -28,22 +28,21 @@ failure unconfirmed() {
   return f;
 }
 
-shard_terms settings_of(const node_services& node, const collection_record& record, const spread_state::shard& shard) {
-  constexpr std::uint32_t takes_notes = 10;  // peer_wire::speaks
+shard_terms settings_of(const collection_record& record, const spread_state::shard& shard) {
   shard_terms terms;
   terms.revision = record.spread->revision;
   terms.hnsw = record.config.hnsw;
   terms.quantization = record.config.quantization;
   terms.ttl_seconds = record.ttl_seconds;
   // They may be long: only until the shard is known to have them.
-  if (shard.told.revision < terms.revision && node.all_speak(takes_notes)) terms.notes = record.notes;
+  if (shard.told.revision < terms.revision) terms.notes = record.notes;
   if (terms.notes && record.config.has_new_vector_kinds()) terms.vectors = record.config.vectors;
   return terms;
 }
 
-shard_terms terms_of(const node_services& node, const collection_record& record, const spread_state::shard& shard, const quota_limits& limits) {
+shard_terms terms_of(const collection_record& record, const spread_state::shard& shard, const quota_limits& limits) {
   const auto& lease = shard.lease;
-  auto terms = settings_of(node, record, shard);
+  auto terms = settings_of(record, shard);
   if (lease.open && !limits.no_growth) terms.lease = lease.number;
   if (limits.points || limits.no_growth) terms.points_max = lease.ceiling.points;
   if (limits.bytes || limits.no_growth) terms.bytes_max = lease.ceiling.bytes;
@@ -319,7 +318,7 @@ spread_writer::reply<void> spread_writer::send(call_context& scope, const collec
       if (!one.is_due()) continue;
       const auto s = one.what.shard.value;
       asked.push_back(&one);
-      auto& call = calls.emplace_back(write_call(call_to(kind::write, to, s), one.what.ops, terms_of(node_, to, home.state.shards[s], limits), one.embedded));
+      auto& call = calls.emplace_back(write_call(call_to(kind::write, to, s), one.what.ops, terms_of(to, home.state.shards[s], limits), one.embedded));
       call.request_key = part_request_key(key, call.shard);
       call.fingerprint = command.fingerprint;
       call.copies = *copies;
@@ -475,7 +474,7 @@ spread_writer::reply<void> spread_writer::catch_up(const collection_record& of, 
   for (std::uint32_t s = 0; s < home->state.shards.size(); ++s) {
     lines.push_back({shard_id(s), {}});
     const bool lacks = home->state.shards[s].told.revision < of.spread->revision;
-    calls.push_back(lacks ? write_call(call_to(kind::write, of, s), {}, settings_of(node_, of, home->state.shards[s])) : call_to(kind::look, of, s));
+    calls.push_back(lacks ? write_call(call_to(kind::write, of, s), {}, settings_of(of, home->state.shards[s])) : call_to(kind::look, of, s));
   }
   const auto replies = co_await calls_.call_all(std::move(calls), until_us);
   co_return co_await settle(of.owner, home->state, std::move(lines), replies, until_us + 1'000'000);

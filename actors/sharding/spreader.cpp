@@ -2,11 +2,9 @@
 
 #include "actors/client/refusal.hpp"
 #include "actors/data/write_split.hpp"
-#include "actors/protocol/peer_headers.hpp"
 #include "actors/sharding/spreader_copy.hpp"
 #include "storage/apply/records.hpp"
 #include "storage/apply/write_overlay.hpp"
-#include "storage/format_gate.hpp"
 
 namespace waggle {
 namespace {
@@ -49,9 +47,8 @@ spreader::reply<void> spreader::spread(tenant_context who, collection_record rec
   spread_step begin{spread_step::kind::begin, record.id};
   const auto offset = std::hash<tenant_id>{}(record.owner) % 1'000'003 + record.id.value;
   for (std::uint32_t s = 0; s < shards; ++s) begin.groups.emplace_back(static_cast<std::uint32_t>(1 + (offset + s) % (groups_.size() - 1)));
-  copying work{who, record, {}, {}};
+  copying work{who, record, snapshot_copy(who, record, shards)};
   work.cursor.shards.resize(record.config.shard_count);
-  if (node_.all_speak(format_gate::release_0_3)) work.snapshots.emplace(who, record, shards);
   if (const auto measured = co_await measure(work); !measured) co_return measured;
   if (record.spread) {
     begin.what = spread_step::kind::reshard;
@@ -135,7 +132,6 @@ spreader::reply<collection_record> spreader::current_record(const copying& work)
 }
 
 spreader::reply<void> spreader::send_notes(copying& work) {
-  if (!node_.all_speak(peer_wire::text_analysis_since)) co_return result<void>();
   const auto record = co_await current_record(work);
   if (!record) co_return record.error();
   if (record->notes == work.sent_notes) co_return result<void>();
@@ -249,7 +245,7 @@ spreader::reply<void> spreader::switch_over(copying& work) {
   const auto source = *work.counted;
   spread_step step{spread_step::kind::finish, work.state.first};
   step.seq = source.last_seq.value;
-  if (work.snapshots) step.snapshots = work.snapshots->digest();
+  step.snapshots = work.snapshots.digest();
   holding there;
   for (std::uint32_t s = 0; s < replies.size(); ++s) {
     step.lines.push_back({shard_id(s), replies[s]->account});

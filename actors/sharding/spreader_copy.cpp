@@ -55,12 +55,12 @@ spreader::reply<void> spreader::copy_snapshots(copying& work) {
   std::vector<shard_ops> writes;
   const std::function<result<void>(const collection_store&)> read =
       [&](const collection_store& source) -> result<void> {
-    auto next = work.snapshots->next(source);
+    auto next = work.snapshots.next(source);
     if (!next) return next.error();
     writes = std::move(*next);
     return {};
   };
-  for (auto give_up_us = steady_now_us() + busy_us_max; work.snapshots;) {
+  for (auto give_up_us = steady_now_us() + busy_us_max;;) {
     const auto found = co_await read_source(work, work_class::maintenance, read);
     if (!found && found.error().code == ec::conflict && steady_now_us() < give_up_us) {
       co_await sleep_for(std::chrono::seconds(1));
@@ -71,13 +71,11 @@ spreader::reply<void> spreader::copy_snapshots(copying& work) {
     if (const auto written = co_await std::move(writing); !written) co_return written;
     give_up_us = steady_now_us() + busy_us_max;
   }
-  co_return result<void>();
 }
 
 spreader::reply<void> spreader::check_snapshots(copying& work) {
-  if (!work.snapshots) co_return result<void>();
   const std::function<result<void>(const collection_store&)> check = [&work](const collection_store& source) {
-    return work.snapshots->check_current(source);
+    return work.snapshots.check_current(source);
   };
   co_return co_await read_source(work, work_class::read, check);
 }

@@ -9,13 +9,13 @@ namespace waggle {
 struct spreader::copying {
   tenant_context who;
   collection_record record;
-  spread_state state;
-  change_cursor cursor;
+  snapshot_copy snapshots;
+  spread_state state = {};
+  change_cursor cursor = {};
   std::optional<shard_counters> counted = {};  ///< what the shards must have; none while changes are left
   std::size_t changes_max = 0;                 ///< of one round: as many as the collection had at first
   std::uint64_t last_version = 0;              ///< none of its points had a higher one then
   std::string sent_notes = {};
-  std::optional<snapshot_copy> snapshots = {};  ///< none until the upgrade is finalized; then one stops the cutover
 };
 
 }  // namespace waggle

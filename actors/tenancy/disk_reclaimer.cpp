@@ -170,7 +170,7 @@ boost::asio::awaitable<void> disk_reclaimer::collect() {
 
 boost::asio::awaitable<void> disk_reclaimer::trim_changes(shard_key shard) {
   constexpr std::int64_t retry_us = 10'000'000;
-  if (stopping_ || !entries_.groups().leads(shard.owner) || !node_.all_speak(change_trim_protocol)) co_return;
+  if (stopping_ || !entries_.groups().leads(shard.owner)) co_return;
   auto plan = [this, shard] { return plan_change_trim(node_.kv, shard); };
   const auto steps = co_await run_in(node_.rt, reclaim_pool, shard.owner, plan);
   if (!steps || steps->empty()) co_return;

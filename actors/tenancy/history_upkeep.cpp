@@ -5,7 +5,6 @@
 #include "actors/runtime/jobs.hpp"
 #include "base/log.hpp"
 #include "storage/apply/account.hpp"
-#include "storage/format_gate.hpp"
 #include "storage/log/operation.hpp"
 
 namespace waggle {
@@ -18,7 +17,7 @@ void history_upkeep::start() { tasks_.supervise([this] { return run(); }); }
 
 bool history_upkeep::is_due(const kept_history& past) const {
   if (past.window_ms != wanted_.window_ms) return true;
-  if (past.window_ms != 0 && !past.extended && node_.all_speak(format_gate::release_0_3)) return true;
+  if (past.window_ms != 0 && !past.extended) return true;
   if (past.first == past.next) return false;
   const auto age_ms = node_.time.unix_ms() - past.first_ms;
   return age_ms >= static_cast<std::int64_t>(past.window_ms) || past.exceeds(wanted_.bytes_max);
@@ -67,12 +66,12 @@ boost::asio::awaitable<void> history_upkeep::run() {
     const auto next = co_await run_in(node_.rt, work_class::maintenance, tenant_id{}, std::move(look));
     looked_us += node_.time.steady_us() - began_us;
     if (!next) log_event(log_level::warn, "tenants", "the upkeep of point-in-time recovery data failed", {{"why", next.error().log_text}});
-    after = next && all_understand_() ? *next : std::nullopt;
+    after = next ? *next : std::nullopt;
     if (after) {
       log_entry entry;
       entry.owner = *after;
       auto policy = wanted_;
-      policy.extended = node_.all_speak(format_gate::release_0_3);
+      policy.extended = true;
       entry.parts.push_back({shard_id{}, {set_policy(policy)}});
       // What is refused comes again in the next round.
       const auto done = co_await book_.enter(std::move(entry), false);

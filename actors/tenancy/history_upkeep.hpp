@@ -14,9 +14,7 @@ namespace waggle {
 
 class history_upkeep {
  public:
-  /// `all_understand`: no node of an earlier version is left.
-  history_upkeep(node_services& node, ledger& book, history_policy wanted, std::function<bool()> all_understand)
-      : node_(node), book_(book), wanted_(wanted), all_understand_(std::move(all_understand)) {}
+  history_upkeep(node_services& node, ledger& book, history_policy wanted) : node_(node), book_(book), wanted_(wanted) {}
 
   void start();
   void stop() { tasks_.cancel(); }
@@ -34,7 +32,6 @@ class history_upkeep {
   node_services& node_;
   ledger& book_;
   const history_policy wanted_;
-  const std::function<bool()> all_understand_;
   const task_group tasks_{node_.rt, "history_retention"};
 };
 

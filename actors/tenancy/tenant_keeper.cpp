@@ -312,10 +312,9 @@ tenant_keeper::reply<void> tenant_keeper::erase_annexes(tenant_context who, std:
 }
 
 tenant_keeper::reply<write_outcome> tenant_keeper::enter_erasure(tenant_id tenant, collection_id last) {
-  constexpr std::uint32_t heeded_since = 7;  // peer_wire::speaks
   log_entry entry;
   entry.owner = tenant;
-  if (with_.node.peers && with_.node.all_speak(heeded_since)) entry.collection = collection_id(last.value + 1);
+  if (with_.node.peers) entry.collection = collection_id(last.value + 1);
   entry.parts.push_back({shard_id{}, {erase_tenant_op{}}});
   return with_.book.enter(std::move(entry), false);
 }

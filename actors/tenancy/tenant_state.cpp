@@ -318,7 +318,7 @@ class tenant_state final : public tenant_actor::base,
     log_entry e;
     e.owner = owner_;
     e.request = request_id_of(owner_, m.request_key);
-    if (!e.request.is_nil()) e.retention = node_.retention_for_entries();
+    if (!e.request.is_nil()) e.retention = node_.request_ids;
     e.fingerprint = m.fingerprint;
     e.time_ms = node_.time.unix_ms();
     e.limits = m.limits;
@@ -337,7 +337,7 @@ class tenant_state final : public tenant_actor::base,
     log_entry e;
     e.owner = owner_;
     e.request = request_id_of(owner_, m.command->request_key);
-    e.retention = node_.retention_for_entries();
+    e.retention = node_.request_ids;
     e.fingerprint = m.command->fingerprint;
     e.time_ms = node_.time.unix_ms();
     ask_counted<write_outcome>(

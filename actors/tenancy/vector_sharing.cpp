@@ -6,7 +6,6 @@
 #include "actors/data/segment_transfer.hpp"
 #include "actors/runtime/jobs.hpp"
 #include "base/log.hpp"
-#include "storage/format_gate.hpp"
 #include "storage/kv/value_sharing.hpp"
 
 namespace waggle {
@@ -65,7 +64,6 @@ void vector_sharing::postpone_building() {
 
 boost::asio::awaitable<void> vector_sharing::step(bool everything, std::vector<kv_garbage>& freed) {
   constexpr std::int64_t turn_us = 5'000'000;  // then deleted data has its turn
-  if (!format_gate::allows(format_gate::release_0_2)) co_return;
   for (const auto& shard : node_.segments->take_unchecked())
     if (enabled_) schedule(shard);
   if (const bool all = everything || !has_searched_; all || !watched_.empty()) {

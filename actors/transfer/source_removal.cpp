@@ -3,7 +3,6 @@
 #include "actors/client/snapshot_archive.hpp"
 #include "actors/runtime/jobs.hpp"
 #include "storage/apply/preconditions.hpp"
-#include "storage/format_gate.hpp"
 #include "storage/log/operation.hpp"
 
 namespace waggle {
@@ -33,7 +32,7 @@ source_removal::reply<void> source_removal::remove(collection_record source,
   std::vector<shard_ops> parts(1);
   auto& ops = parts.front().ops;
   // Apply takes no precondition on the graph, which has no snapshots either.
-  if (node.all_speak(format_gate::release_0_3) && !source.config.is_graph()) ops.emplace_back(std::move(*kept));
+  if (!source.config.is_graph()) ops.emplace_back(std::move(*kept));
   if (last_seqs)
     ops.emplace_back(delete_unchanged_op{*last_seqs});
   else

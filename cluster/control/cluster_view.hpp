@@ -30,7 +30,6 @@ struct cluster_view {
   std::int64_t steady_us = 0, unix_ms = 0;
   std::size_t replication_factor = 0;
   std::int64_t replace_after_us = 0;  ///< a node that is silent for so long has its replicas rebuilt elsewhere
-  bool supports_placement = false;    ///< every node's version does
   bool admitting = false;             ///< a joining node may be registered and not yet in group 0
   std::map<std::uint64_t, node_view> nodes;
   std::vector<group_view> groups;  ///< by id
@@ -39,9 +38,8 @@ struct cluster_view {
   std::function<std::vector<tenant_move>()> all_moves;  ///< on demand, because there may be many
 
   group_hash hashed = {};
-  bool supports_standbys = false;  ///< the upgrade to a version that has them is finalized
-  bool tenants_pending = false;    ///< the rebalance has yet to move its tenants
-  bool keeps_replicas = false;     ///< its next move needs the extra replicas of the last one
+  bool tenants_pending = false;  ///< the rebalance has yet to move its tenants
+  bool keeps_replicas = false;   ///< its next move needs the extra replicas of the last one
 
   const group_view& control() const { return groups.front(); }
   const group_view& group(group_id id) const { return groups[id.value]; }

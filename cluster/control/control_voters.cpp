@@ -82,7 +82,7 @@ class voter_choice {
 }  // namespace
 
 control_effects choose_control_voters(const cluster_view& now, std::int64_t led_since_us) {
-  if (!now.supports_standbys || led_since_us == 0) return {};
+  if (led_since_us == 0) return {};
   return voter_choice(now, led_since_us).next();
 }
 

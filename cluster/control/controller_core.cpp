@@ -149,7 +149,7 @@ control_effects controller_core::place_replicas(const cluster_view& now) {
     led_since_us_ = now.control().leads ? now.steady_us : 0;
     return {};
   }
-  if (now.groups.size() < 2 || !now.supports_placement || now.move_holds_replicas()) return {};
+  if (now.groups.size() < 2 || now.move_holds_replicas()) return {};
   auto records = next_placement(now, led_since_us_);
   return records.empty() ? control_effects{} : control_effects{effect::write_records{std::move(records)}};
 }

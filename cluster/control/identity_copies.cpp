@@ -11,7 +11,6 @@
 #include "base/codec.hpp"
 #include "base/log.hpp"
 #include "cluster/control/peer_card.hpp"
-#include "storage/format_gate.hpp"
 #include "storage/seal/guard.hpp"
 
 namespace waggle {
@@ -80,10 +79,6 @@ result<void> restore_identity_files(const std::filesystem::path& node_directory)
 }
 
 void copy_identity_files(const std::filesystem::path& node_directory) {
-  // An older release would change a file and leave its copy.
-  if (!format_gate::allows(format_gate::release_0_3)) return;
-  static std::mutex copying;  // An upgrade can be finalized while the node starts.
-  const std::lock_guard lock(copying);
   if (const auto guard = guard_of(node_directory))
     if (const auto kept = guard->keys->keep_copies(); !kept)
       log_event(log_level::warn, "node", "a file's copy cannot be written", {{"why", kept.error().log_text}});

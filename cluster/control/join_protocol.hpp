@@ -39,7 +39,7 @@ struct join_answer {
   peer_card card;          ///< without the key, which never leaves its node
   std::string cluster_id;  ///< names the data in usage reports; "" while it has no name
   std::string jwt_secret;  ///< "" without local users
-  bool finalized = false;  ///< the cluster cannot go back to release 0.2.0, so the secret may be stored encrypted
+  bool finalized = false;  ///< the cluster has finalized release 0.3.0 or a later one
 };
 std::string write_join_answer(const join_answer& answer);
 result<join_answer> read_join_answer(std::string_view body);

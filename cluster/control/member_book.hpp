@@ -21,7 +21,7 @@ struct cluster_member {
   std::int64_t joined_ms = 0;
   bool removed = false;  ///< its number stays taken
   bool draining = false;  ///< it shall lead nothing
-  std::uint32_t speaks = 2;  ///< peer_wire::speaks of its program
+  std::uint32_t speaks = 2;  ///< format_gate::newest of its program
   std::int64_t doubt_us = 0;  ///< that of its request_forwarder; 0: not stated, as by release 0.1.0
   std::string zone = {};      ///< cluster.zone
   bool operator==(const cluster_member&) const = default;

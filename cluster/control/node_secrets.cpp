@@ -1,10 +1,7 @@
 #include "cluster/control/node_secrets.hpp"
 
-#include <mutex>
-
 #include "cluster/control/identity_copies.hpp"
 #include "cluster/control/peer_card.hpp"
-#include "storage/format_gate.hpp"
 #include "storage/seal/guard.hpp"
 #include "storage/seal/secret_file.hpp"
 
@@ -18,9 +15,7 @@ result<void> save_node_secret(const std::filesystem::path& file, const std::stri
 }
 
 result<void> encrypt_node_secrets(const std::filesystem::path& data_dir) {
-  if (!guard_of(data_dir) || !format_gate::allows(format_gate::release_0_3)) return {};
-  static std::mutex converting;  // An upgrade can be finalized while the node starts.
-  const std::lock_guard lock(converting);
+  if (!guard_of(data_dir)) return {};
   for (const char* name : {"jwt_secret.key", ".root_credentials"}) {
     const auto file = data_dir / "_node" / name;
     const auto stored = secret_file::read_stored(file);

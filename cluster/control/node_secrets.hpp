@@ -7,7 +7,7 @@
 
 namespace waggle {
 
-/// Encrypts the secrets in `_node` that are still plaintext, if the node is encrypted and its upgrade is finalized.
+/// Encrypts the secrets in `_node` that are still plaintext, if the node is encrypted.
 result<void> encrypt_node_secrets(const std::filesystem::path& data_dir);
 /// Writes one of them, encrypted if the node is.
 result<void> save_node_secret(const std::filesystem::path& file, const std::string& secret);

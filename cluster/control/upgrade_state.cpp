@@ -25,13 +25,10 @@ result<upgrade_state> decode_upgrade_state(std::string_view json) {
 }
 
 upgrade_state reconcile_upgrade(upgrade_state state, const upgrade_observation& seen) {
-  // A member without a gate uses whatever all members support.
-  const bool has_ungated_member = seen.supported < format_gate::release_0_3;
-  const auto in_use = has_ungated_member ? seen.supported : std::min(seen.gate, seen.supported);
-  state.active = std::max({state.active, in_use, format_gate::release_0_1});
+  state.active = std::max({state.active, std::min(seen.gate, seen.supported), format_gate::oldest});
   if (seen.supported <= state.active)
     state.ready_ms = 0;
-  else  // A release without a gate leaves the time of the attempt before the rollback in the record.
+  else  // A rollback may leave the time of the earlier attempt in the record.
     state.ready_ms = std::max(state.ready_ms == 0 ? seen.now_ms : state.ready_ms, seen.upgraded_ms);
   return state;
 }

@@ -3,7 +3,6 @@
 
 #include "actors/client/tenant_roll.hpp"
 #include "actors/metering/limits_source.hpp"
-#include "actors/protocol/peer_headers.hpp"
 #include "actors/tenancy/hub_events.hpp"
 #include "actors/tenancy/tenant_keeper.hpp"
 #include "base/clock.hpp"
@@ -17,7 +16,6 @@
 #include "net/rest/node_lines.hpp"
 #include "net/rest/node_state.hpp"
 #include "storage/audit/audit_key.hpp"
-#include "storage/format_gate.hpp"
 
 namespace waggle::rest {
 namespace {
@@ -118,8 +116,6 @@ answer tenant_set_quota(tenant_admin_context& c) {
   // Only what this request names is judged: the plan may have shrunk below an earlier override.
   const auto alone = change_quota_override(std::nullopt, body->root(), now_ms);
   const auto named = alone ? *alone : std::nullopt;
-  if (named && named->quota.graph != graph_limits() && !c.db.all_speak(peer_wire::graph_overrides_since))
-    co_return format_gate::not_finalized("An override of the graph's quotas");
   if (named && c.hub) {
     const auto plan = co_await c.hub->quota(*tenant, "");
     if (plan)
@@ -151,13 +147,6 @@ answer tenant_cleanup(tenant_admin_context& c) {
   if (d.failed()) co_return d.fault();
   const auto tenant = read_tenant_id(text);
   if (!tenant) co_return tenant.error();
-  std::uint64_t backups = 0;
-  // The erasure records their number, unless a node of an earlier version carries it out.
-  if (backups_too && !c.db.all_speak(peer_wire::erased_backups_since)) {
-    const auto there = co_await count_backups(c, *tenant);
-    if (!there) co_return there.error();
-    backups = *there;
-  }
   // Read first: nothing is erased that can't be certified.
   auto reading = c.db.read_disk(c.scope, [file = c.node_config.audit.signing_key_file] {
     return file.empty() ? result<audit_key::pointer>() : audit_key::load_private(file);
@@ -171,7 +160,7 @@ answer tenant_cleanup(tenant_admin_context& c) {
   json_writer w(out);
   w.begin_object().member("tenant_id", to_string(*tenant)).member("collections_deleted", done->erased.collections);
   w.member("vectors_deleted", done->erased.vectors).member("bytes_freed", done->erased.bytes);
-  w.member("backups_deleted", std::max(backups, done->erased.backups));
+  w.member("backups_deleted", done->erased.backups);
   w.member("erase_mode", shreds ? "crypto_shred" : "erase").key("nodes").value(place_of(c.node, *tenant).replicas);
   w.member("certificate", done->certificate);
   if (*key) w.member("signature", (*key)->sign(done->certificate)).member("signed_by", c.node.node_id);

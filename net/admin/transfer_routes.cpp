@@ -105,7 +105,6 @@ answer tenant_migrate(transfer_context& c) {
     if (wish->target == *from) co_return failure::validation("target_tenant_id", "must differ from the source tenant");
     // The source may be suspended: then nobody writes to it.
     if (const auto may = co_await check_new_owner(c, wish->target); !may) co_return may.error();
-    if (const auto known = ops::all_know_newest_operations(c); !known) co_return known.error();
   }
   if (dry_run) {
     const auto planned = co_await c.copies->plan(*from, *wish);
@@ -134,7 +133,6 @@ answer set_owner(transfer_context& c) {
   const auto& record = (*reader)->record();
   if (record.owner == *owner) co_return failure::validation("owner_id", "already owns the collection");
   if (const auto may = co_await check_new_owner(c, *owner); !may) co_return may.error();
-  if (auto known = ops::all_know_newest_operations(c); !known) co_return known.error();
   collection_move move;
   move.source = record.id;
   move.name = record.config.name;

@@ -17,6 +17,7 @@
 #include "net/http/client.hpp"
 #include "net/peers/first_contact.hpp"
 #include "actors/protocol/peer_headers.hpp"
+#include "storage/format_gate.hpp"
 
 namespace waggle {
 namespace {
@@ -25,7 +26,7 @@ result<void> keep(const std::filesystem::path& file, const std::string& word) {
 }
 
 result<void> keep_secret(const std::filesystem::path& file, const join_answer& answer) {
-  if (answer.jwt_secret.empty() || !answer.finalized) return keep(file, answer.jwt_secret);
+  if (answer.jwt_secret.empty()) return {};
   return save_node_secret(file, answer.jwt_secret);
 }
 
@@ -70,7 +71,7 @@ result<join_answer> ask_once(const std::string& peer, const newcomer& who, const
   hello.method = "GET";
   if (const auto met = host.call(std::move(hello)); !met) return met.error();
   const auto key = join_key(who.token);
-  join_request asked{sha256_hex(who.token), who.name, who.address, who.version, public_key, host.shown(), peer_wire::speaks};
+  join_request asked{sha256_hex(who.token), who.name, who.address, who.version, public_key, host.shown(), format_gate::newest};
   const auto question = prove_request(write_join_request(asked), key);
   http_client_request request;
   request.body = question.text;
@@ -108,6 +109,9 @@ result<std::optional<peer_card>> ask_in_turn(const std::vector<std::string>& pee
       bool agrees = false;
       auto answer = ask_once(peer, who, *public_key, founder, agrees);
       all_agree = all_agree && agrees;
+      // Only this answer tells, and a node without data has nothing to lose by it.
+      if (answer && !answer->finalized)
+        return format_gate::too_old(ec::conflict, "Join given up; run `wagglectl remove " + std::to_string(answer->card.member) + "`. The cluster");
       if (answer) {
         answer->card.identity.key = std::move(*key);
         if (auto kept = keep(node_directory / "cluster_id", answer->cluster_id); !kept) return kept.error();

@@ -14,7 +14,6 @@
 namespace waggle {
 
 inline constexpr std::size_t raft_chunk_bytes = 1U << 20;
-inline constexpr std::uint32_t raft_chunks_protocol = 12;
 
 /// The chunk that begins at `offset`. `transfer` differs between all messages of a sender, also across its restarts.
 std::string encode_raft_chunk(const peer_wire::raft_message& message, std::uint64_t transfer, std::size_t offset);

@@ -14,6 +14,7 @@
 #include "base/codec.hpp"
 #include "net/http/error_body.hpp"
 #include "net/http/protocol_header.hpp"
+#include "net/peers/peer_lines.hpp"
 #include "storage/format_gate.hpp"
 
 namespace waggle {
@@ -37,10 +38,10 @@ const group_set::group* group_of(const http_request& request, const group_set& g
 }
 }  // namespace
 
-peer_door::peer_door(runtime& rt, const group_set& groups, std::string mode, const peer_trust& trust, state_copy& copies, metric_registry& metrics)
+peer_door::peer_door(runtime& rt, const group_set& groups, peer_lines& lines, const peer_trust& trust, state_copy& copies, metric_registry& metrics)
     : rt_(rt),
       groups_(groups),
-      mode_(std::move(mode)),
+      lines_(lines),
       trust_(trust),
       copies_(copies),
       received_bytes_(metrics.counter("vectorizer_replication_bytes_received_total",
@@ -77,13 +78,20 @@ boost::asio::awaitable<http_response> peer_door::handle(http_request& request) {
   if (call == "join") co_return co_await join(request);
   const auto from = trust_.sender_of(request);
   const auto theirs = request.header(peer_wire::mode_header).value_or("nothing");
-  if (from == 0 || theirs != mode_) {
+  if (from == 0 || theirs != lines_.mode()) {
     // It would decide for tenants whom it does not know.
     auto refused = from == 0 ? error_response(failure(ec::forbidden), request.correlation_id, error_style::native)
-                             : plain(403, "the other node has " + mode_ + ", this one " + std::string(theirs));
+                             : plain(403, "the other node has " + lines_.mode() + ", this one " + std::string(theirs));
     refused.headers.push_back({std::string(peer_wire::refused_header), "1"});
     co_return refused;
   }
+  if (call != "version")
+    if (const auto fit = co_await lines_.check_release(from); !fit) {
+      if (fit.error().code != ec::conflict) co_return plain(call.empty() ? 421 : 503);
+      auto refused = plain(403, fit.error().message);
+      refused.headers.push_back({std::string(peer_wire::refused_header), "1"});
+      co_return refused;
+    }
   if (call.empty()) {
     // Whoever leads now knows better; the sender asks again.
     auto* clients = clients_.load();
@@ -101,7 +109,7 @@ boost::asio::awaitable<http_response> peer_door::handle(http_request& request) {
     if (auto came = co_await request.unread->read(sender::known); !came) co_return plain(400);
   const bool is_chunk = call == "raft-chunk";
   if (call == "raft" || is_chunk) co_return co_await take_messages(from, request.body, is_chunk);
-  if (call == "propose") co_return co_await propose_for(from, request.body);
+  if (call == "propose") co_return co_await propose_for(request.body);
   if (call == "fetch") {
     byte_reader r(request.body);
     const auto* group = groups_.find(group_id(r.fixed<std::uint32_t>()));
@@ -122,7 +130,7 @@ boost::asio::awaitable<http_response> peer_door::handle(http_request& request) {
   }
   if (call == "copy" && members_.load()) co_return body_or(400, states_->take_order(request.body));
   if (call == "backup" && members_.load() && backups_) co_return body_or(503, co_await backups_(from, std::move(request.body)));
-  if (call == "cluster-backup" && !members_.load()) co_return plain(503);  // 404 is an earlier version's answer
+  if (call == "cluster-backup" && !members_.load()) co_return plain(503);  // 404 means that backups are off
   if (call == "cluster-backup" && cluster_backups_) co_return body_or(400, co_await cluster_backups_(from, std::move(request.body)));
   if ((call == "move" || call == "shard") && members_.load()) {
     const auto& answer = call == "move" ? moves_ : shards_;
@@ -137,7 +145,7 @@ boost::asio::awaitable<http_response> peer_door::handle(http_request& request) {
   if (call == "shown") co_return co_await wait_until_shown(request.body);
   if (call == "version") {
     std::string version;
-    byte_writer(version).fixed(peer_wire::speaks);
+    byte_writer(version).fixed(format_gate::newest);
     co_return plain(200, std::move(version));
   }
   auto* members = members_.load();
@@ -189,17 +197,14 @@ boost::asio::awaitable<http_response> peer_door::take_news(std::uint64_t from, s
   co_return plain(200);
 }
 
-boost::asio::awaitable<http_response> peer_door::propose_for(std::uint64_t from, std::string_view body) {
+boost::asio::awaitable<http_response> peer_door::propose_for(std::string_view body) {
   auto asked = peer_wire::read_proposal(body);
   const auto* group = asked ? groups_.find(asked->group) : nullptr;
   if (!group) co_return plain(400);
   const auto* members = members_.load();
   const auto ticket = members ? members->proposal_ticket() : nullptr;
   const auto outcome = co_await ask<write_outcome>(rt_, group->actor, std::move(asked->what), limits::ask_deadline_ms_max);
-  std::uint32_t speaks = 0;
-  if (members)
-    if (const auto known = members->book().find(from)) speaks = std::min(known->member.speaks, format_gate::active_version().load());
-  co_return plain(200, peer_wire::write_proposal_reply(outcome, speaks));
+  co_return plain(200, peer_wire::write_proposal_reply(outcome));
 }
 
 boost::asio::awaitable<http_response> peer_door::wait_until_shown(std::string_view body) {

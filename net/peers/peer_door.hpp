@@ -18,13 +18,13 @@ namespace waggle {
 class cluster_audit;
 class cluster_roll;
 class membership;
+class peer_lines;
 class state_comparison;
 class state_copy;
 
 class peer_door final : public http_handler {
  public:
-  /// `mode`: of the node (peer_wire).
-  peer_door(runtime& rt, const group_set& groups, std::string mode, const peer_trust& trust, state_copy& copies, metric_registry& metrics);
+  peer_door(runtime& rt, const group_set& groups, peer_lines& lines, const peer_trust& trust, state_copy& copies, metric_registry& metrics);
 
   /// Which of these tenants have an actor here.
   using who_is_awake = std::function<boost::asio::awaitable<result<std::vector<bool>>>(std::vector<tenant_id>)>;
@@ -51,7 +51,7 @@ class peer_door final : public http_handler {
  private:
   boost::asio::awaitable<http_response> join(http_request& request);
   boost::asio::awaitable<http_response> take_messages(std::uint64_t from, std::string_view body, bool is_chunk);
-  boost::asio::awaitable<http_response> propose_for(std::uint64_t from, std::string_view body);
+  boost::asio::awaitable<http_response> propose_for(std::string_view body);
   /// Answered when this node shows what group 0 has committed up to an index.
   boost::asio::awaitable<http_response> wait_until_shown(std::string_view body);
   boost::asio::awaitable<http_response> tell_awake(std::string_view body);
@@ -59,7 +59,7 @@ class peer_door final : public http_handler {
 
   runtime& rt_;
   const group_set& groups_;
-  const std::string mode_;
+  peer_lines& lines_;
   const peer_trust& trust_;
   state_copy& copies_;
   counter_cell& received_bytes_;

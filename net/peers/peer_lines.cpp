@@ -13,6 +13,10 @@ constexpr std::chrono::milliseconds first_pause{20}, last_pause{500};
 constexpr std::size_t answer_bytes_max = std::size_t{256} << 20;
 
 std::int64_t steady_now_us() { return system_clock().steady_us(); }
+
+bool is_recorded_as_too_old(const std::optional<member_book::entry>& known) {
+  return known && known->version > 0 && known->member.speaks < format_gate::oldest;
+}
 }  // namespace
 
 peer_lines::peer_lines(runtime& rt, const member_book& book, std::uint64_t self, std::string mode,
@@ -28,10 +32,21 @@ peer_lines::peer_lines(runtime& rt, const member_book& book, std::uint64_t self,
   for (std::size_t i = 0; i < rt.workers(); ++i) tasks_.emplace_back(rt, "peer_transport", &rt.context(i));
 }
 
+boost::asio::awaitable<result<void>> peer_lines::check_release(std::uint64_t peer) {
+  if (!is_recorded_as_too_old(book_.find(peer))) co_return result<void>();
+  // The record may be out of date, and the peer needs this node to correct it.
+  const auto speaks = co_await ask_version(peer);
+  if (!speaks) co_return speaks.error();
+  if (*speaks < format_gate::oldest) co_return format_gate::too_old(ec::conflict, "Node " + std::to_string(peer));
+  co_return result<void>();
+}
+
 boost::asio::awaitable<result<http_client_reply>> peer_lines::send_http(std::uint64_t peer, std::string_view call,
                                                                         http_client_request request) {
   const auto known = book_.find(peer);
   if (!known || known->member.address.empty()) co_return failure(ec::io_error, "the node's address is not known");
+  if (call != "version" && is_recorded_as_too_old(known))
+    if (const auto fit = co_await check_release(peer); !fit) co_return fit.error();
   auto url = parse_http_url("https://" + known->member.address);
   if (!url) co_return url.error();
   if (!request.url.target.empty()) url->target = std::move(request.url.target);
@@ -41,7 +56,8 @@ boost::asio::awaitable<result<http_client_reply>> peer_lines::send_http(std::uin
   request.headers.push_back({std::string(peer_wire::mode_header), mode_});
   request.answer_bytes_max = answer_bytes_max;
   auto reply = co_await client_.call(std::move(request));
-  if (reply) {
+  // A release that cannot tell its version is refused, so it does not count as reachable.
+  if (reply && (call != "version" || reply->status != peer_reply::unknown_method)) {
     const std::lock_guard guard(lock_);
     lines_[peer].heard_us = steady_now_us();
   }
@@ -63,12 +79,6 @@ std::int64_t peer_lines::heard_us(std::uint64_t peer) const {
   const std::lock_guard guard(lock_);
   const auto it = lines_.find(peer);
   return it == lines_.end() ? 0 : it->second.heard_us;
-}
-
-std::uint32_t peer_lines::speaks(std::uint64_t peer) const {
-  const auto known = book_.find(peer);
-  // A node that was rolled back needs the others before it can correct its record.
-  return known ? std::min(known->member.speaks, format_gate::active_version().load()) : cluster_member().speaks;
 }
 
 bool peer_lines::reaches(std::uint64_t peer) const {
@@ -116,7 +126,7 @@ void peer_lines::drop(std::uint64_t peer, raft_outbox::lane_id lane) {
 boost::asio::awaitable<result<peer_reply>> peer_lines::transmit(std::uint64_t peer, const std::vector<peer_wire::raft_message>& batch) {
   constexpr std::size_t bytes_per_ms_min = 4096;
   const auto size = batch.front().text.size();
-  bool chunked = size > raft_chunk_bytes && speaks(peer) >= raft_chunks_protocol;
+  const bool chunked = size > raft_chunk_bytes;
   const auto transfer = next_transfer_++;
   for (std::size_t offset = 0;; offset += raft_chunk_bytes) {
     auto body = chunked ? encode_raft_chunk(batch.front(), transfer, offset) : peer_wire::write_messages(batch);
@@ -124,8 +134,6 @@ boost::asio::awaitable<result<peer_reply>> peer_lines::transmit(std::uint64_t pe
     const std::string_view method = chunked ? "raft-chunk" : "raft";
     const int timeout_ms = raft_call_ms_max + static_cast<int>(bytes / bytes_per_ms_min);
     auto reply = co_await exchange(peer, method, std::move(body), timeout_ms);
-    // The peer was rolled back. Its record can't say so until the log reaches it.
-    if (reply && reply->status == 404 && std::exchange(chunked, false)) continue;
     if (!reply || reply->status != 200) co_return reply;
     sent_bytes_.add(bytes);
     if (!chunked || offset + raft_chunk_bytes >= size) co_return reply;

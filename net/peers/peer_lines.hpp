@@ -37,6 +37,8 @@ class peer_lines final : public peer_network, public peer_rpc {
   /// From then on copies of the state can be had here.
   void give_copies(state_copy& copies) { copies_ = &copies; }
 
+  /// CONFLICT if the peer runs a release below `format_gate::oldest`. It is asked only while its record says so.
+  boost::asio::awaitable<result<void>> check_release(std::uint64_t peer);
   /// One request to a member's inter-node listener; `call` names it, "" for a client's request. IO_ERROR, DEADLINE_EXCEEDED.
   boost::asio::awaitable<result<http_client_reply>> send_http(std::uint64_t peer, std::string_view call, http_client_request request);
 
@@ -45,7 +47,6 @@ class peer_lines final : public peer_network, public peer_rpc {
   std::uint64_t self() const override { return self_; }
   const std::string& mode() const override { return mode_; }
   std::int64_t heard_us(std::uint64_t peer) const override;
-  std::uint32_t speaks(std::uint64_t peer) const override;
   bool reaches(std::uint64_t peer) const override;
 
  private:

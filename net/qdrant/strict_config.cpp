@@ -4,7 +4,6 @@
 #include <array>
 
 #include "net/qdrant/members.hpp"
-#include "storage/format_gate.hpp"
 
 namespace waggle::qdrant {
 namespace {
@@ -87,10 +86,6 @@ result<void> check_strict_mode_config(const json_value& config) {
                                  "is not a known limit; correct its name or set it to null");
     }
   }
-  static const std::string feature = "`require_tenant_filter`";  // a literal trips -Warray-bounds in GCC 12
-  // An older node would not enforce it.
-  if (enabled && is_true(config["require_tenant_filter"]))
-    return format_gate::require(format_gate::release_0_3, feature);
   return {};
 }
 

@@ -8,7 +8,6 @@
 #include "actors/operations/vector_source.hpp"
 #include "base/limits.hpp"
 #include "net/rest/shapes.hpp"
-#include "storage/format_gate.hpp"
 #include "storage/index/product_codes.hpp"
 #include "storage/json/collection_request.hpp"
 #include "storage/schema/on_disk_setting.hpp"
@@ -75,8 +74,6 @@ result<ops::wanted_collection> read_wanted_collection(handler_context& c, json_m
   if (const auto analysis = members["text_analysis"]; !analysis.missing()) {
     const auto valid = read_text_analysis(analysis);
     if (!valid) return valid.error();
-    if (valid->fields && !c.db.all_speak(format_gate::release_0_3))
-      return format_gate::not_finalized("text_analysis.fields");
     wanted.notes.text_analysis = analysis.to_text();
   }
   // Earlier releases took any value here, so one that is no boolean cannot be refused.
@@ -87,8 +84,7 @@ result<ops::wanted_collection> read_wanted_collection(handler_context& c, json_m
   if (!members["vector_source"].missing() && !fits_provider(*source, wanted.config, c.db.providers()))
     return failure::validation("vector_source", "contradicts `embedding_provider`; omit it");
   const bool is_noted = *source == vector_origin::word_hashes || *source == vector_origin::client;
-  if (is_noted && wanted.config.embedding_provider == "bm25" && c.db.all_speak(format_gate::release_0_3))
-    wanted.notes.vector_source = name_of(*source);
+  if (is_noted && wanted.config.embedding_provider == "bm25") wanted.notes.vector_source = name_of(*source);
   return wanted;
 }
 

@@ -7,7 +7,6 @@
 #include "actors/client/refusal.hpp"
 #include "actors/cluster/handover_gate.hpp"
 #include "actors/cluster/membership.hpp"
-#include "actors/protocol/peer_headers.hpp"
 #include "actors/protocol/write_concern.hpp"
 #include "actors/runtime/handler_ticket.hpp"
 #include "actors/runtime/spare_memory.hpp"
@@ -465,7 +464,7 @@ boost::asio::awaitable<result<http_response>> pipeline::run(const route& to, han
   }
   if (limits && ops::is_metered(*context.who, request_config_)) {
     tenants_.meter.count_searches(tenant, scope.seen().searches);
-    if (scope.seen().models.any() && db_.all_speak(peer_wire::models_since)) tenants_.meter.count_models(tenant, scope.seen().models);
+    if (scope.seen().models.any()) tenants_.meter.count_models(tenant, scope.seen().models);
   }
   if (limits) note_quotas(tenant, scope.seen().quotas, limits->origin);
   co_return answer;

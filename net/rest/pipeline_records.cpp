@@ -7,7 +7,6 @@
 #include "net/http/target.hpp"
 #include "net/rest/item_report.hpp"
 #include "net/rest/pipeline.hpp"
-#include "storage/format_gate.hpp"
 
 namespace waggle::rest {
 namespace {
@@ -104,8 +103,7 @@ std::optional<audited_request> pipeline::to_record(const http_request& request, 
 }
 
 void pipeline::journal_writes(request_scope& scope, const route_match& match, request_outcome& outcome) const {
-  // After a crash and a rollback, 0.2.0 would not turn the intents into records.
-  if (!audit_ || !config_.cluster.enabled || !format_gate::allows(format_gate::release_0_3)) return;
+  if (!audit_ || !config_.cluster.enabled) return;
   scope.observe_writes([this, &scope, &match, &outcome] {
     outcome.seen.permission_class = scope.seen().permission_class;
     std::unique_ptr<std::pair<route, route_match>> raised;

@@ -1,7 +1,6 @@
 #include "storage/backup/cluster_encryption.hpp"
 
 #include "storage/backup/backup_file.hpp"
-#include "storage/format_gate.hpp"
 #include "storage/seal/guard.hpp"
 
 namespace waggle {
@@ -12,7 +11,7 @@ bool is_readable_here(const std::filesystem::path& file, std::uint64_t bytes) {
 }
 
 bool is_as_written_here(const std::filesystem::path& file, std::uint64_t bytes) {
-  const bool encrypts = guard_of(file) && format_gate::allows(format_gate::release_0_3);
+  const bool encrypts = guard_of(file).has_value();
   const auto in = file_input::open(file);
   return in && in->bytes() == bytes && (in->cipher() || !encrypts);
 }

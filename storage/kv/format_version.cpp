@@ -6,12 +6,10 @@
 #include <optional>
 #include <sstream>
 #include <string>
-#include <utility>
 
 #include "base/checksum.hpp"
 #include "storage/format_gate.hpp"
 #include "storage/kv/directory.hpp"
-#include "storage/kv/encrypted_env.hpp"
 #include "storage/kv/rocks_database.hpp"
 
 namespace waggle {
@@ -33,34 +31,7 @@ std::optional<format_version> read_version_file(const std::filesystem::path& fil
   return line == version_line(version) ? std::optional(version) : std::nullopt;
 }
 
-/// The options with which RocksDB last opened the store; empty if they cannot be read.
-std::string last_store_options(const std::filesystem::path& store) {
-  std::string newest;
-  std::error_code failed;
-  for (std::filesystem::directory_iterator it(store, failed), end; !failed && it != end; it.increment(failed)) {
-    auto name = it->path().filename().string();
-    if (!name.starts_with("OPTIONS-") || it->path().has_extension()) continue;
-    if (std::pair(name.size(), name) > std::pair(newest.size(), newest)) newest = std::move(name);
-  }
-  if (newest.empty()) return {};
-  const auto env = env_of(store);
-  std::string options;
-  if (!env || !rocksdb::ReadFileToString(*env ? env->get() : rocksdb::Env::Default(), store / newest, &options).ok())
-    return {};
-  return options;
-}
-
-/// Releases 0.1.0 and 0.2.0 record no version, but each has options that no other release has. 0: neither ran last.
-std::uint32_t ungated_release_of(const std::filesystem::path& store) {
-  const auto options = last_store_options(store);
-  if (options.find("compaction_filter_factory=waggle.value_rewriter\n") != std::string::npos)
-    return format_gate::release_0_2;
-  return options.find("manifest_preallocation_size=4194304\n") != std::string::npos ? format_gate::release_0_1 : 0;
-}
-
 format_version find_format_version(const std::filesystem::path& node_directory) {
-  // This comes first because those releases leave the file as it was before a rollback.
-  if (const auto release = ungated_release_of(node_directory / "kv")) return {release, release, 0};
   if (const auto saved = read_version_file(node_directory / version_file_name)) return *saved;
   std::error_code failed;
   for (const auto* name : {"kv", "kv.old", version_file_name})
@@ -72,7 +43,7 @@ format_version find_format_version(const std::filesystem::path& node_directory) 
 
 format_version load_format_version(const std::filesystem::path& data_dir) {
   const auto version = find_format_version(data_dir / "_node");
-  format_gate::active_version() = std::max(version.active, format_gate::release_0_1);
+  format_gate::active_version() = std::max(version.active, format_gate::oldest);
   return version;
 }
 

@@ -15,8 +15,8 @@ struct format_version {
   bool operator==(const format_version&) const = default;
 };
 
-/// Reads the directory's version and sets the gate to it: the newest for a new directory, the oldest if it is unknown.
-/// Call it before the store is opened, which erases the traces of a release without a gate.
+/// Reads the directory's version and sets the gate to it: the newest for a new directory, and never less than the
+/// oldest. Returns what it found, and writes nothing.
 format_version load_format_version(const std::filesystem::path& data_dir);
 result<void> save_format_version(const std::filesystem::path& data_dir, const format_version& version);
 

@@ -86,7 +86,8 @@ result<std::unique_ptr<kv_store>> kv_store::open(const options& opts) {
     report_store_damage(*damage, directory, why);
   };
   if (opts.tenants_root.empty()) state->values = tenant_values::of(opts.directory);
-  if (auto opened = state->open(rocks_database::mode::read_write); !opened)
+  const auto mode = opts.read_only ? rocks_database::mode::read_only : rocks_database::mode::read_write;
+  if (auto opened = state->open(mode); !opened)
     return is_file_damage(opened.error()) ? explain_unopened_store(opts.directory, opened.error()) : opened.error();
   state->recall_erased();
   if (!opts.tenants_root.empty()) {

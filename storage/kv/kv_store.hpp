@@ -94,6 +94,7 @@ class kv_store {
     std::size_t open_tenants_max = 256;   ///< databases of tenants that are open at a time
     bool marks_syncs = false;             ///< `open` also notices a WAL that has lost its synced end (sync_mark.hpp)
     std::shared_ptr<const vector_source> other_vectors = nullptr;
+    bool read_only = false;  ///< no file changes, and writes fail
   };
 
   /// storage_full, io_error (unusable or already open directory), corrupt_data (damaged files or WAL).

@@ -28,7 +28,7 @@ class value_rewriter final : public rocksdb::CompactionFilterFactory {
     return status;
   }
 
-  /// Not "waggle.value_rewriter": format_version.cpp recognizes a store of release 0.2.0 by that name.
+  /// Not "waggle.value_rewriter": after a rollback, release 0.3.0 would take the store for one of 0.2.0.
   const char* Name() const override { return "waggle.vector_references"; }
   std::unique_ptr<rocksdb::CompactionFilter> CreateCompactionFilter(
       const rocksdb::CompactionFilter::Context& context) override {

@@ -124,13 +124,13 @@ class question {
     return held || (!reached && c.range.hold(0));
   }
   bool operator()(const empty_condition& c) {
-    return presence_is(!c.wanted, c.path, c.per_value, [](const json_value& value) {
+    return presence_is(!c.wanted, c.path, [](const json_value& value) {
       return !value.is_null() && !(value.is_array() && value.as_array().begin() == value.as_array().end());
     });
   }
   bool operator()(const null_condition& c) {
     const auto null = [](const json_value& value) { return value.is_null(); };
-    return presence_is(c.wanted, c.path, c.per_value, [&](const json_value& v) { return c.in_arrays ? any_element(v, null) : null(v); });
+    return presence_is(c.wanted, c.path, [&](const json_value& v) { return any_element(v, null); });
   }
   bool operator()(const element_condition& c) {
     return c.path.any(subject_.payload(), [&](const json_value& value) {
@@ -146,11 +146,10 @@ class question {
   bool any_value(const payload_path& path, const Test& test) {
     return path.any(subject_.payload(), [&](const json_value& value) { return any_element(value, test); });
   }
-  /// `wanted`: some value passes the test. Otherwise none does; with `per_value`, one that fails is enough.
+  /// `wanted`: some value passes the test. Otherwise none does.
   template <class Test>
-  bool presence_is(bool wanted, const payload_path& path, bool per_value, const Test& test) {
-    if (path.any(subject_.payload(), test) == wanted) return true;
-    return !wanted && per_value && path.any(subject_.payload(), [&](const json_value& value) { return !test(value); });
+  bool presence_is(bool wanted, const payload_path& path, const Test& test) {
+    return path.any(subject_.payload(), test) == wanted;
   }
 
   Subject& subject_;

@@ -91,7 +91,6 @@ bool filter_binder::reads_as(const payload_path& path, index_use use, index_type
   // Under `nested`, Qdrant tests the payload itself.
   if (!nested_in_.empty() || context_.type_for(path, use) != type) return false;
   depend_on(index_of(path));
-  out_.differs_from_0_2 = true;
   return true;
 }
 
@@ -136,9 +135,7 @@ result<predicate> filter_binder::text(const payload_path& path, std::string_view
   const auto& index = index_of(path);
   depend_on(index);
   if (!index || index->type != index_type::text) return substrings(text, how, field);
-  const bool keeps_accents = index->tokens_with_accents && context_.dialect == filter_dialect::qdrant_0_2;
-  if (index->tokens_with_accents && !keeps_accents) out_.differs_from_0_2 = true;
-  auto test = words_of(text, how, keeps_accents ? index->tokens_with_accents : index->tokens, field);
+  auto test = words_of(text, how, index->tokens, field);
   // Qdrant indexes all strings of a point as one document, but tests them one by one under `nested`.
   if (test) std::get<has_words>(*test).across_values = how == has_words::mode::every && nested_in_.empty();
   return test;
@@ -179,18 +176,9 @@ filter_condition filter_binder::has_vector(std::string_view name) {
 }
 
 filter_condition filter_binder::emptiness(std::string_view name, payload_path path, std::optional<bool> beside_key) {
-  // Release 0.2 has two bugs of Qdrant 1.18, whose answers here depend on whether it uses an index.
-  bool unindexed = false;
-  if (context_.dialect == filter_dialect::qdrant_0_2) {
-    const auto index = nested_in_.empty() ? index_of(path) : nullptr;
-    depend_on(index);
-    unindexed = index == nullptr;
-  } else {
-    out_.differs_from_0_2 = true;
-  }
-  const bool wanted = beside_key.value_or(true), per_value = unindexed && beside_key.has_value();
-  if (name == "is_empty") return empty_condition{std::move(path), wanted, per_value};
-  return null_condition{std::move(path), wanted, per_value, !unindexed || per_value};
+  const bool wanted = beside_key.value_or(true);
+  if (name == "is_empty") return empty_condition{std::move(path), wanted};
+  return null_condition{std::move(path), wanted};
 }
 
 result<filter_condition> filter_binder::include(const filter& part, std::size_t depth) {
@@ -207,14 +195,13 @@ result<filter_condition> filter_binder::include(const filter& part, std::size_t 
   if (!out_.context.words) out_.context.words = needed.words;
   if (whole->names_vectors) out_.context.vector_name = needed.vector_name;
   out_.names_vectors |= whole->names_vectors;
-  out_.differs_from_0_2 |= whole->differs_from_0_2;
   return filter_condition(group_condition{{whole, &whole->clauses}});
 }
 
 filter filter_binder::finish(filter_clauses clauses, std::string_view json) {
   filter done;
   if (always_holds(clauses)) return done;
-  clauses.text = filter_text_prefix(out_.context, out_.differs_from_0_2);
+  clauses.text = filter_text_prefix(out_.context);
   out_.json_at = clauses.text.size();
   clauses.text += json;
   out_.clauses = std::move(clauses);

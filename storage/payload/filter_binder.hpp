@@ -26,7 +26,6 @@ struct bound_filter {
   filter_clauses clauses;
   filter_context context;  ///< only what the conditions depend on
   filter_size size;
-  bool differs_from_0_2 = false;  ///< that release would read a condition otherwise in its Qdrant dialect
   bool names_vectors = false;
   std::size_t json_at = 0;  ///< in `clauses.text`
 

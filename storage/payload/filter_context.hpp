@@ -9,7 +9,6 @@ namespace waggle {
 
 enum class filter_dialect : std::uint8_t {
   native,
-  qdrant_0_2,  ///< for shards that a node of release 0.2 may hold, so that all shards agree
   qdrant,
 };
 

@@ -16,14 +16,14 @@ result<filter> parse_filter_json(std::string_view json, const filter_context& co
 
 }  // namespace
 
-std::string filter_text_prefix(const filter_context& needed, bool differs_from_0_2) {
+std::string filter_text_prefix(const filter_context& needed) {
   if (needed.dialect == filter_dialect::native) return needed.vector_name + '\n';
   std::string schemas;
   json_writer w(schemas);
   w.begin_object().key("indexes").begin_object();
   for (const auto& index : needed.indexes.all()) w.member_raw(index->key, index->schema);
   w.end_object().end_object();
-  return needed.vector_name + '\n' + schemas + '\t' + std::string(differs_from_0_2 ? second_revision : "");
+  return needed.vector_name + '\n' + schemas + '\t' + std::string(second_revision);
 }
 
 std::string_view filter::text() const { return bound_ ? std::string_view(bound_->clauses.text) : std::string_view(); }
@@ -40,9 +40,8 @@ result<filter> filter::of_text(std::string_view text, tokenizer tokens, analyzer
     const auto schemas = parser.parse(json.substr(0, tab));
     if (!schemas) return schemas.error();
     json.remove_prefix(tab + 1);
-    const bool revised = json.starts_with(second_revision);
-    if (revised) json.remove_prefix(second_revision.size());
-    context.dialect = revised ? filter_dialect::qdrant : filter_dialect::qdrant_0_2;
+    if (json.starts_with(second_revision)) json.remove_prefix(second_revision.size());
+    context.dialect = filter_dialect::qdrant;
     context.analyzers = analyzers;
     context.indexes = index_set(read_payload_indexes((*schemas)["indexes"], context.words, analyzers));
   }

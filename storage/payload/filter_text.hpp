@@ -3,8 +3,8 @@
 //
 //   vector name LF [ {"indexes": schemas} TAB [ 2 TAB ] ] JSON
 //
-// The first option means the Qdrant dialect of release 0.2, and both mean today's. Compact JSON has no tab, so a node
-// that predates an option cannot parse the rest: it refuses instead of misreading.
+// The schemas mean the Qdrant dialect. The 2 is always written with them: without it, a node of release 0.3.0 would
+// apply the rules of its predecessor. That node omits it where the rules agree.
 #include <string>
 
 #include "storage/payload/filter_context.hpp"
@@ -12,6 +12,6 @@
 namespace waggle {
 
 /// All but the JSON.
-std::string filter_text_prefix(const filter_context& needed, bool differs_from_0_2);
+std::string filter_text_prefix(const filter_context& needed);
 
 }  // namespace waggle

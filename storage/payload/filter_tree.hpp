@@ -33,14 +33,11 @@ struct count_condition {
 struct empty_condition {
   payload_path path;
   bool wanted = true;
-  bool per_value = false;  ///< each value at the path is tested alone, and one that passes is enough
 };
 /// `wanted`: an explicit null, or an array with one, is reached. Otherwise the contrary.
 struct null_condition {
   payload_path path;
   bool wanted = true;
-  bool per_value = false;  ///< as in empty_condition
-  bool in_arrays = true;   ///< false: an array with a null does not count
 };
 struct id_condition {
   std::vector<std::string> ids;    ///< sorted, unique

@@ -63,10 +63,7 @@ std::vector<payload_index_ptr> read_payload_indexes(const json_value& schemas, c
     if (index.type == index_type::uuid) index.tokens = &uuid_tokens;
     if (index.type == index_type::text) index.tokens = words;
     if (index.type == index_type::text && analyzers != nullptr)
-      if (const auto analyzer = analyzers(schema)) {
-        index.tokens = tokenizer(*analyzer);
-        index.tokens_with_accents = tokenizer((*analyzer)->with_accents());
-      }
+      if (const auto analyzer = analyzers(schema)) index.tokens = tokenizer(*analyzer);
     out.push_back(std::make_shared<const payload_index>(std::move(index)));
   }
   return out;

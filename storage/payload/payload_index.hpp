@@ -19,9 +19,8 @@ struct payload_index {
   std::string key;
   std::string schema;  ///< JSON, as declared
   index_type type = index_type::none;
-  tokenizer tokens = nullptr;               ///< of a text or uuid index
-  tokenizer tokens_with_accents = nullptr;  ///< null unless `tokens` drops accents that release 0.2 kept
-  bool lookup = true, range = true;         ///< of an integer index
+  tokenizer tokens = nullptr;        ///< of a text or uuid index
+  bool lookup = true, range = true;  ///< of an integer index
   bool prefix = false, phrase_matching = false, is_tenant = false;
 
   /// Whether Qdrant would answer that from such an index.

@@ -59,16 +59,13 @@ class column_evaluator {
     return with_count(c.path, {c.range.gt, c.range.gte, c.range.lt, c.range.lte});
   }
   column_matches operator()(const empty_condition& c) {
-    if (c.wanted && c.per_value) return with_count(c.path, {{}, {}, {}, 0});
     auto filled = with_count(c.path, {0, {}, {}, {}});
     return c.wanted ? negated(std::move(filled)) : std::move(filled);
   }
   column_matches operator()(const null_condition& c) {
-    const auto fans_out = [](const auto& step) { return step.kind == payload_path::step_kind::every_element; };
-    if (!c.wanted && c.per_value && std::ranges::any_of(c.path.steps(), fans_out)) return unknown();
     auto nulls = from_blocks(read({column_kind::shapes, c.path}), [&](const value_column& shapes, column_matches& out) {
       shapes.select_text(shape_null, out.rows);
-      if (c.in_arrays) shapes.select_text(shape_null_in_array, out.rows);
+      shapes.select_text(shape_null_in_array, out.rows);
       return true;
     });
     return c.wanted ? std::move(nulls) : negated(std::move(nulls));

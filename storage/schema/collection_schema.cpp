@@ -44,15 +44,12 @@ collection_schema::collection_schema(std::string_view notes) {
   for (const auto& index : indexes) declared_.push_back({index->key, index->tokens});
   qdrant_ = {native_.words, native_.vector_name, filter_dialect::qdrant, &make_field_analyzer,
              index_set(std::move(indexes))};
-  qdrant_0_2_ = qdrant_;
-  qdrant_0_2_.dialect = filter_dialect::qdrant_0_2;
   on_disk_ = asks_for_disk(stored["params"]);
   strict_ = strict_limits::read(stored["params"]);
 }
 
 const filter_context& collection_schema::filters(filter_dialect dialect) const {
-  if (dialect == filter_dialect::native) return native_;
-  return dialect == filter_dialect::qdrant ? qdrant_ : qdrant_0_2_;
+  return dialect == filter_dialect::qdrant ? qdrant_ : native_;
 }
 
 bool collection_schema::is_compact() const {

@@ -63,7 +63,7 @@ class collection_schema {
   bool is_compact() const;
 
  private:
-  filter_context native_, qdrant_, qdrant_0_2_;
+  filter_context native_, qdrant_;
   std::vector<declared_index> declared_;
   bool vector_deleted_ = false, stages_documents_ = false, is_replacement_ = false, on_disk_ = false;
   vector_origin noted_source_ = vector_origin::automatic;

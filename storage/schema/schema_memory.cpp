@@ -69,7 +69,7 @@ std::size_t bytes_by_vector(const strict_limits::by_vector<T>& settings) {
 std::size_t schema_bytes(const collection_schema& schema) {
   constexpr std::size_t index_bytes = 800;
   constexpr std::size_t option_growth = 10;  // a stopword of one letter becomes a string
-  constexpr std::size_t dialects = 3, key_copies = 3;
+  constexpr std::size_t dialects = 2, key_copies = 3;
   auto bytes =
       dialects * schema.vector_name().size() + schema.embedding_model().size() + schema.analysis_settings().size();
   bytes += schema.roles().query_prefix.size() + schema.roles().document_prefix.size();

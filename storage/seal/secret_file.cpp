@@ -4,7 +4,6 @@
 #include <sstream>
 
 #include "base/crypto.hpp"
-#include "storage/format_gate.hpp"
 #include "storage/seal/guard.hpp"
 
 namespace waggle::secret_file {
@@ -32,11 +31,6 @@ result<std::string> encrypt(const std::filesystem::path& file, std::string_view 
   const auto key = key_of_secrets(*guard);
   if (!key) return key.error();
   return std::string(prefix) + base64url_encode(seal(key->bytes(), text, file.filename().string()));
-}
-
-result<std::string> encrypt_if_finalized(const std::filesystem::path& file, std::string_view text) {
-  if (!format_gate::allows(format_gate::release_0_3)) return std::string(text);
-  return encrypt(file, text);
 }
 
 result<std::string> decrypt(const std::filesystem::path& file, std::string_view stored) {

@@ -12,8 +12,6 @@ namespace waggle::secret_file {
 bool is_encrypted(std::string_view stored);
 /// What to write to `file`. Outside an encrypted directory, that is `text` itself.
 result<std::string> encrypt(const std::filesystem::path& file, std::string_view text);
-/// The same for a file that release 0.2.0 reads only as plaintext.
-result<std::string> encrypt_if_finalized(const std::filesystem::path& file, std::string_view text);
 /// Plaintext is returned unchanged.
 result<std::string> decrypt(const std::filesystem::path& file, std::string_view stored);
 /// The file as it is stored, without its last line break. Empty if it does not exist.

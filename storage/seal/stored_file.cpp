@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "base/crypto.hpp"
-#include "storage/format_gate.hpp"
 #include "storage/seal/guard.hpp"
 #include "storage/seal/portable_file.hpp"
 
@@ -77,7 +76,7 @@ result<std::optional<position_cipher>> look_at_portable(const std::filesystem::p
 
 result<std::optional<fresh>> begin(const std::filesystem::path& file) {
   const auto guard = guard_of(file);
-  if (!guard || (guard->portable && !format_gate::allows(format_gate::release_0_3))) return std::optional<fresh>();
+  if (!guard) return std::optional<fresh>();
   if (guard->portable) return std::optional(portable_file::begin(guard->keys->of_backups()));
   const auto node = guard->keys->key_of(guard->owner);
   if (!node) return node.error();

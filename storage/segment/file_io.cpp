@@ -11,7 +11,6 @@
 #include <cstring>
 #include <utility>
 
-#include "storage/format_gate.hpp"
 #include "storage/index/aligned_array.hpp"
 #include "storage/seal/guard.hpp"
 #include "storage/seal/sealed_file.hpp"
@@ -56,7 +55,7 @@ durable_file::~durable_file() {
   if (!committed_) ::unlink(temp_path_.c_str());
 }
 
-void durable_file::begin_sealed(std::string_view first_bytes) {
+void durable_file::begin_sealed() {
   if (!is_sealed_ || sealed_ || failed_) return;
   const auto guard = guard_of(path_);
   const auto key = guard ? guard->keys->key_of(guard->owner) : result<secret_key>(failure(ec::internal_error));
@@ -65,9 +64,7 @@ void durable_file::begin_sealed(std::string_view first_bytes) {
     error_ = key.error();
     return;
   }
-  // A follower may get a paged file before it learns that the upgrade is finalized.
-  const bool in_pages = format_gate::allows(format_gate::release_0_3) || says_it_has_trailer(first_bytes);
-  sealed_ = std::make_unique<sealed_writer>(fd_, *key, in_pages ? sealed_file::in_pages : sealed_file::in_large_pieces);
+  sealed_ = std::make_unique<sealed_writer>(fd_, *key, sealed_file::in_pages);
 }
 
 void durable_file::fail(int error, std::string_view act) {
@@ -77,7 +74,7 @@ void durable_file::fail(int error, std::string_view act) {
 }
 
 void durable_file::write(std::string_view bytes) {
-  begin_sealed(bytes);
+  begin_sealed();
   if (failed_) return;
   if (const int error = sealed_ ? sealed_->append(bytes) : write_all(fd_, bytes, written_)) return fail(error, "write");
   written_ += bytes.size();
@@ -103,7 +100,7 @@ void durable_file::align(std::size_t alignment) {
 }
 
 void durable_file::reserve(std::size_t bytes) {
-  begin_sealed(buffer_);
+  begin_sealed();
   if (sealed_) sealed_->hold(size(), bytes);
   append(std::string(bytes, '\0'));
 }

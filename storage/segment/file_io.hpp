@@ -48,7 +48,7 @@ class durable_file {
  private:
   void write(std::string_view bytes);
   void drain();
-  void begin_sealed(std::string_view first_bytes);
+  void begin_sealed();
   void fail(int error, std::string_view act);
   std::string path_, temp_path_;
   std::string buffer_;

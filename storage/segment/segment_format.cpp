@@ -179,11 +179,6 @@ std::string encode_header(const segment_header& h, const section_table& table, s
   return bytes;
 }
 
-bool says_it_has_trailer(std::string_view file) {
-  byte_reader in(file);
-  return in.raw(segment_magic.size()) == segment_magic && in.fixed<std::uint32_t>() == segment_version_with_trailer;
-}
-
 const section_entry* section_table::find(section kind) const {
   for (std::uint32_t i = 0; i < count; ++i)
     if (entries[i].kind == kind) return &entries[i];

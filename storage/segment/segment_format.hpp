@@ -69,8 +69,6 @@ struct segment_header {
 inline bool is_space_of(const segment_header& h, const segment_header& first) {
   return h.extended && !h.has_trailer && h.spaces == 0 && h.key == first.key && h.range == first.range;
 }
-/// By the magic and the version that these bytes begin with.
-bool says_it_has_trailer(std::string_view file);
 /// Where what follows `end` begins.
 constexpr std::uint64_t aligned_offset(std::uint64_t end) { return (end + segment_alignment - 1) / segment_alignment * segment_alignment; }
 

@@ -50,7 +50,7 @@ struct shard_config {
   text_analysis analysis = {};            ///< of new rows and files; older ones may have another
   std::shared_ptr<block_cache> blocks = nullptr;  ///< set: the shard is on disk, and its files are paged (ADR 0122)
 };
-/// Whether its new files get a trailer, which earlier releases cannot read.
+/// Whether its new files get a trailer.
 bool writes_paged_files(const shard_config& config);
 
 /// A segment file that the owner has on record. `file` is a name inside the shard's directory.

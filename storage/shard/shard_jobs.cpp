@@ -3,7 +3,6 @@
 #include <cstdio>
 #include <utility>
 
-#include "storage/format_gate.hpp"
 #include "storage/segment/segment_writer.hpp"
 #include "storage/shard/seal_policy.hpp"
 #include "storage/shard/shard_core.hpp"
@@ -24,9 +23,7 @@ std::string file_name(const seq_range& range, std::uint64_t number, const hnsw_p
 
 }  // namespace
 
-bool writes_paged_files(const shard_config& config) {
-  return config.blocks && format_gate::allows(format_gate::release_0_3);
-}
+bool writes_paged_files(const shard_config& config) { return config.blocks != nullptr; }
 
 std::optional<build_job> shard_core::next_job(bool new_files, write_pace pace) {
   if (job_out_) return std::nullopt;

@@ -196,13 +196,6 @@ class field_analyzer final : public text_analyzer {
   bool matches_prefixes() const override { return options_.kind == tokenizer_kind::prefix; }
   std::string_view schema() const override { return schema_; }
 
-  std::shared_ptr<const text_analyzer> with_accents() const override {
-    if (!options_.drops_accents) return nullptr;
-    auto options = options_;
-    options.drops_accents = false;
-    return std::make_shared<field_analyzer>(std::move(options), schema_ + " with accents");
-  }
-
  private:
   bool is_stopword(const std::string& token) const {
     const auto has_it = [&token](const auto* list) { return std::ranges::binary_search(*list, token); };

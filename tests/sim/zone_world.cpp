@@ -169,7 +169,6 @@ class zone_world {
     now.balance = book.balance();
     now.all_moves = [] { return std::vector<tenant_move>(); };
     now.hashed = layout_.count;
-    now.supports_standbys = true;
     return now;
   }
 

@@ -128,6 +128,7 @@ result<void> node::start() {
       {"key_material", [this] { return check_key_material(config_); }},  // first: a node that fails after its join costs the cluster a voter
       {"format_version", by(&node::read_format_version)},
       {"identity_files", [own] { return restore_identity_files(own); }},
+      {"older_peers", by(&node::check_older_peers)},
       {"store_rebuild", by(&node::rebuild_store)},
       {"node_identity", by(&node::find_company)},
       {"format_version_file", by(&node::pin_format_version)},

@@ -32,10 +32,10 @@ class node {
 
  private:
   result<void> read_format_version();
+  result<void> check_older_peers();
   result<void> pin_format_version();
   result<void> load_upgrade_state();
   result<void> open_upgrade_service();
-  void on_finalized();
   result<void> open_store();
   result<void> find_company();
   result<void> rebuild_store();
@@ -103,7 +103,6 @@ class node {
   std::atomic<spread_collections*> hears_catalog_{nullptr};  ///< for the groups, which run before there is one
   std::atomic<bool> listening_{false};
   std::atomic<bool> wants_restart_{false};
-  bool started_finalized_ = false;
   std::optional<bool> rebuild_succeeded_;  ///< none: this start has tried no rebuild of the store
   node_supervisor supervisor_;
   std::unique_ptr<recall_sampler> recall_;  ///< shards know it, and its work is the runtime's, which ends before

@@ -3,9 +3,6 @@
 #include "tools/waggled/node.hpp"
 
 namespace waggle {
-namespace {
-constexpr std::uint32_t keeps_backups = 4;  ///< peer_wire::speaks
-}
 
 result<void> node::open_backups() {
   if (config_.cluster.enabled) {
@@ -16,8 +13,7 @@ result<void> node::open_backups() {
                                                                    std::filesystem::absolute(config_.tenancy.export_dir), std::move(write_down), *data_->jobs, *data_->grants});
   }
   const auto& config = config_.backup;
-  constexpr std::uint32_t keeps_history = 5;  // peer_wire::speaks
-  tenancy_->history = std::make_unique<history_upkeep>(*services_, *data_->entries, kept_.past, [this] { return services_->all_speak(keeps_history); });
+  tenancy_->history = std::make_unique<history_upkeep>(*services_, *data_->entries, kept_.past);
   tenancy_->keeper->publish_key_links_by([this] { return publish_key_links(*runtime_, kept_.cluster.directory, tenancy_->s3.get()); });
   if (!config.enabled) return {};
   archive_reader::bounds bounds;
@@ -51,10 +47,9 @@ result<void> node::open_backups() {
 
 void node::open_cluster_backups(archive_reader::bounds bounds) {
   if (const auto records = data_->records->read(cluster_backups_space)) known_.restoring.take(*records);
-  auto all_understand = [this] { return services_->all_speak(keeps_backups); };
   tenancy_->cluster_backups = std::make_unique<cluster_keeper>(
       cluster_keeper::parts{*services_, *data_->entries, *data_->records, *data_->roll, cluster_->rpc.get(), known_.members, kept_.cluster, std::move(bounds),
-                            state_.node_id, metrics_, std::move(all_understand), known_.restoring, *data_->jobs, *data_->grants});
+                            state_.node_id, metrics_, known_.restoring, *data_->jobs, *data_->grants});
   if (cluster_->rpc) cluster_->listener->answer_about_cluster_backups([this](std::uint64_t, std::string question) { return tenancy_->cluster_backups->answer(std::move(question)); });
 }
 

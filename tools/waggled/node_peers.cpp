@@ -132,7 +132,7 @@ result<void> node::hear_peers() {
                                          },
                                          metrics_);
   cluster_->rpc->give_copies(*cluster_->snapshots);
-  cluster_->listener = std::make_unique<peer_door>(*runtime_, *groups_, mode_of(config_), *cluster_->trust, *cluster_->snapshots, metrics_);
+  cluster_->listener = std::make_unique<peer_door>(*runtime_, *groups_, *cluster_->rpc, *cluster_->trust, *cluster_->snapshots, metrics_);
   auto tls = cluster_->trust->context();
   if (!tls) return tls.error();
   cluster_->server = std::make_unique<http_server>(peer_options(config_, std::move(*tls)), contexts(), *cluster_->listener);

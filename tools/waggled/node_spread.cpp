@@ -1,15 +1,12 @@
 // Collections over several groups: who has a part in them.
 #include "actors/operations/shard_questions.hpp"
-#include "storage/format_gate.hpp"
 #include "tools/waggled/node.hpp"
 
 namespace waggle {
 
 void node::open_spread() {
-  constexpr std::uint32_t known_since = 9;  // peer_wire::speaks
   const bool keeps_history = kept_.past.window_ms != 0;
-  const auto since = keeps_history ? format_gate::release_0_3 : known_since;
-  auto may_spread = [this, since] { return groups_->control().status->members().size() > 1 && services_->all_speak(since); };
+  auto may_spread = [this] { return groups_->control().status->members().size() > 1; };
   auto is_left_alone = [this](const tenant_id& tenant) { return known_.restoring.on() || known_.standings.state_of(tenant) == tenant_state::deleting; };
   // With HiveHub, what has no owner waits for a migration, which reads it at home.
   auto stays_at_home = [this](const collection_record& record) { return record.config.is_graph() || is_unfinished_name(record.config.name) || (config_.hub.enabled && record.owner.is_nil()); };

@@ -1,9 +1,7 @@
 // The node's part in an upgrade: the gate at each stage of the start, and the service that finalizes.
-#include "base/log.hpp"
-#include "cluster/control/identity_copies.hpp"
-#include "cluster/control/node_secrets.hpp"
 #include "storage/format_gate.hpp"
 #include "tools/waggled/node.hpp"
+#include "tools/waggled/older_peers.hpp"
 
 namespace waggle {
 
@@ -12,12 +10,17 @@ result<void> node::read_format_version() {
   return upgrade_registry::check_supported();
 }
 
-/// Before the store is opened: after that, only the file can tell where the data came from.
+/// Before anything is written, so that a refused node can return to its release.
+result<void> node::check_older_peers() {
+  return known_.upgrade->may_be_below_floor() ? check_cluster_is_stopped(config_) : result<void>();
+}
+
+/// Before the store is opened: after that, only the file can tell that the directory was new.
 result<void> node::pin_format_version() {
   constexpr std::uint64_t founder = 1;
   if (card_ && card_->member != founder) known_.upgrade->follow_cluster();
-  known_.upgrade->save();
-  started_finalized_ = format_gate::allows(format_gate::newest);
+  // Older data waits for the upgrade service, because its release may still hold the store.
+  if (!known_.upgrade->may_be_below_floor()) known_.upgrade->save();
   return {};
 }
 
@@ -27,7 +30,7 @@ result<void> node::load_upgrade_state() {
   };
   const auto stored = data_->records->read(upgrade_space);
   if (!stored) return stored.error();
-  known_.upgrade->load(*stored);
+  known_.upgrade->take(*stored);
   return upgrade_registry::check_supported();
 }
 
@@ -35,9 +38,7 @@ result<void> node::open_upgrade_service() {
   if (auto supported = upgrade_registry::check_supported(); !supported) return supported;  // The log is replayed now.
   data_->upgrade = std::make_unique<upgrade_service>(
       upgrade_service::parts{*runtime_, clock_, *known_.upgrade, *data_->records, *groups_->control().status,
-                             known_.members, cluster_->rpc.get(), 1000 * config_.upgrade.finalize_after_seconds,
-                             [this] { on_finalized(); }},
-      started_finalized_);
+                             known_.members, cluster_->rpc.get(), 1000 * config_.upgrade.finalize_after_seconds});
   const auto gauge = [this](std::string_view name, std::string_view help, auto read) {
     metrics_.family(metric_kind::gauge, name, help).sampled({}, [this, read] {
       return static_cast<double>(read(data_->upgrade->status()));
@@ -50,16 +51,6 @@ result<void> node::open_upgrade_service() {
   gauge("waggle_upgrade_finalize_timestamp_seconds", "Unix time of the automatic finalization; 0 if none is scheduled",
         [](const upgrade_status& status) { return status.due_ms / 1000; });
   return {};
-}
-
-/// On the blocking pool, once the gate opens in a running node.
-void node::on_finalized() {
-  if (const auto encrypted = encrypt_node_secrets(config_.data_dir); !encrypted)
-    log_event(log_level::error, "upgrade", "the node's secrets stay plaintext until its next start",
-              {{"why", encrypted.error().log_text}});
-  log_event(log_level::info, "upgrade", "the formats of this release are in use",
-            {{"active_protocol", format_gate::newest}});
-  copy_identity_files(std::filesystem::path(config_.data_dir) / "_node");
 }
 
 }  // namespace waggle

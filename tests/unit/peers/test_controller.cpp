@@ -32,10 +32,9 @@ struct three_nodes {
     return found;
   }
 
-  cluster_view now{
-      .self = 1, .replication_factor = 3, .replace_after_us = 60'000'000, .supports_placement = true, .all_moves = [] {
-        return std::vector<tenant_move>();
-      }};
+  cluster_view now{.self = 1, .replication_factor = 3, .replace_after_us = 60'000'000, .all_moves = [] {
+                     return std::vector<tenant_move>();
+                   }};
   controller_core core;
 };
 

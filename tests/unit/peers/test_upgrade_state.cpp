@@ -19,18 +19,22 @@ TEST_CASE("upgrade state: the golden record") {
 }
 
 TEST_CASE("upgrade state: the record follows what is in use") {
-  CHECK(reconcile_upgrade({}, {19, 19, 1, 5}) == upgrade_state{19, false, 0});  // a new directory
-  CHECK(reconcile_upgrade({}, {17, 19, 1, 5}) == upgrade_state{17, false, 5});  // an upgraded one
-  CHECK(reconcile_upgrade({}, {10, 17, 1, 5}) == upgrade_state{17, false, 0});  // it has joined nodes of 0.2.0
-  CHECK(reconcile_upgrade({}, {17, 10, 1, 5}) == upgrade_state{10, false, 0});  // a member runs 0.1.0
-  CHECK(reconcile_upgrade({19, false, 0}, {10, 2, 1, 5}).active == 19);
+  CHECK(reconcile_upgrade({}, {20, 20, 1, 5}) == upgrade_state{20, false, 0});  // a new directory
+  CHECK(reconcile_upgrade({}, {19, 20, 1, 5}) == upgrade_state{19, false, 5});  // an upgraded one
+  CHECK(reconcile_upgrade({}, {20, 19, 1, 5}) == upgrade_state{19, false, 0});  // a member runs 0.3.0
+  CHECK(reconcile_upgrade({20, false, 0}, {19, 2, 1, 5}).active == 20);
+}
+
+TEST_CASE("upgrade state: older data is raised to the floor, and no further") {
+  CHECK(reconcile_upgrade({}, {19, 10, 1, 5}) == upgrade_state{19, false, 0});  // a member has yet to register
+  CHECK(reconcile_upgrade({17, true, 2}, {19, 20, 4, 5}) == upgrade_state{19, true, 4});
 }
 
 TEST_CASE("upgrade state: a rollback restarts the wait and keeps the hold") {
-  const upgrade_state waiting{17, true, 5};
-  CHECK(reconcile_upgrade(waiting, {17, 19, 1, 90}) == waiting);
-  CHECK(reconcile_upgrade(waiting, {17, 17, 1, 90}) == upgrade_state{17, true, 0});
-  CHECK(reconcile_upgrade(waiting, {17, 19, 80, 90}) == upgrade_state{17, true, 80});
+  const upgrade_state waiting{19, true, 5};
+  CHECK(reconcile_upgrade(waiting, {19, 20, 1, 90}) == waiting);
+  CHECK(reconcile_upgrade(waiting, {19, 19, 1, 90}) == upgrade_state{19, true, 0});
+  CHECK(reconcile_upgrade(waiting, {19, 20, 80, 90}) == upgrade_state{19, true, 80});
 }
 
 TEST_CASE("upgrade state: when finalization is due") {

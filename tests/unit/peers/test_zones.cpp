@@ -10,7 +10,7 @@ namespace {
 
 /// One letter per node. All vote, as in a cluster of release 0.2.0.
 cluster_view nodes_in_zones(const std::string& zones) {
-  cluster_view now{.self = 1, .steady_us = 100'000'000, .supports_standbys = true};
+  cluster_view now{.self = 1, .steady_us = 100'000'000};
   now.groups.emplace_back();
   for (std::uint64_t id = 1; id <= zones.size(); ++id) {
     now.nodes[id] = {.reachable = true, .heard_us = now.steady_us, .zone = zones.substr(id - 1, 1)};
@@ -48,9 +48,6 @@ TEST_CASE("group 0: five voters over the zones, and a silent one is replaced") {
   CHECK(settled_voters(now) == "aaacc");
   auto three = nodes_in_zones("aab");
   CHECK(settled_voters(three) == "aab");
-  auto upgrading = nodes_in_zones("aaaaaaa");
-  upgrading.supports_standbys = false;
-  CHECK(settled_voters(upgrading) == "aaaaaaa");
 }
 
 TEST_CASE("group 0: of three zones, none has half of the voters") {

@@ -73,19 +73,16 @@ TEST_CASE("filter builder: combined filters keep their indexes and the vector's 
   CHECK(accepted(cafe.for_vector("w").for_vector("v")) == "01");
 }
 
-TEST_CASE("filter builder: the dialect of release 0.2 keeps its answers and its text") {
+TEST_CASE("filter builder: indexes decide in the Qdrant dialect, and its text names them") {
   const std::vector<match_value> b{"b"};
-  for (const auto dialect : {filter_dialect::qdrant_0_2, filter_dialect::qdrant}) {
-    const bool old = dialect == filter_dialect::qdrant_0_2;
-    CHECK(accepted(building(dialect).match("n", 2L).build()) == (old ? "0" : "01"));
-    CHECK(accepted(building(dialect).range("n", {.lt = 3}).build()) == (old ? "012" : "01"));
-    CHECK(accepted(building(dialect).match_except("k", b).build()) == (old ? "01" : "0"));
-    CHECK(accepted(building(dialect).is_null("x").build()) == (old ? "" : "2"));
-    CHECK(accepted(building(dialect).match_text("t", "cafe", has_words::mode::any).build()) == (old ? "1" : "01"));
-    const std::string start = old ? "v\n{\"indexes\":{}}\t" : "v\n{\"indexes\":{\"n\":\"integer\"}}\t2\t";
-    CHECK(building(dialect).match("n", 2L).is_null("x").build()->text() ==
-          start + R"({"must":[{"key":"n","match":{"value":2}},{"is_null":{"key":"x"}}]})");
-  }
+  CHECK(accepted(building().match("n", 2L).build()) == "01");
+  CHECK(accepted(building().range("n", {.lt = 3}).build()) == "01");
+  CHECK(accepted(building().match_except("k", b).build()) == "0");
+  CHECK(accepted(building().is_null("x").build()) == "2");
+  CHECK(accepted(building().match_text("t", "cafe", has_words::mode::any).build()) == "01");
+  const std::string start = "v\n{\"indexes\":{\"n\":\"integer\"}}\t2\t";
+  CHECK(building().match("n", 2L).is_null("x").build()->text() ==
+        start + R"({"must":[{"key":"n","match":{"value":2}},{"is_null":{"key":"x"}}]})");
 }
 
 TEST_CASE("filter builder: it refuses what no node could read") {

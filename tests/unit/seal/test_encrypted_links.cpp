@@ -1,5 +1,7 @@
 // An encrypted store refers to the vectors in its tenants' encrypted files (ADR 0084).
 #include <doctest/doctest.h>
+#include <fcntl.h>
+#include <unistd.h>
 
 #include <fstream>
 #include <map>
@@ -7,11 +9,11 @@
 #include "base/crypto.hpp"
 #include "child_process.hpp"
 #include "kv_support.hpp"
-#include "storage/format_gate.hpp"
 #include "storage/kv/linked_files.hpp"
 #include "storage/kv/value_sharing.hpp"
 #include "storage/seal/guard.hpp"
 #include "storage/segment/file_io.hpp"
+#include "storage/segment/sealed_writer.hpp"
 
 namespace waggle::test {
 namespace {
@@ -90,11 +92,14 @@ TEST_CASE("encrypted links: values take little room, and get their vectors back"
   }
 }
 
-TEST_CASE("encrypted links: a file from before the upgrade was finalized is not shared") {
+TEST_CASE("encrypted links: a file in the large pieces of release 0.2.0 is not shared") {
   const linking_store store;
-  format_gate::active_version() = format_gate::release_0_2;
-  store.write_file();
-  format_gate::active_version() = format_gate::newest;
+  const auto guard = guard_of(store.file);
+  const int fd = ::open(store.file.c_str(), O_RDWR | O_TRUNC | O_CLOEXEC);
+  sealed_writer old(fd, guard->keys->key_of(guard->owner).value(), sealed_file::in_large_pieces);
+  REQUIRE(old.append(store.rows) == 0);
+  REQUIRE(old.finish() == 0);
+  ::close(fd);
   CHECK_FALSE(value_sharing::can_be_shared(store.file));
 }
 

@@ -7,7 +7,6 @@
 
 #include "base/crypto.hpp"
 #include "paged_world.hpp"
-#include "storage/format_gate.hpp"
 #include "storage/payload/stored_column.hpp"
 #include "storage/seal/sealed_file.hpp"
 #include "storage/text/analyzer.hpp"
@@ -57,35 +56,32 @@ TEST_CASE("an encrypted build gives the bytes of a plain one") {
   }
 }
 
-TEST_CASE("an encrypted file has what was appended and overwritten, in the pieces that the gate allows") {
+TEST_CASE("an encrypted file has what was appended and overwritten") {
   std::mt19937 random(1);  // NOLINT(bugprone-random-generator-seed): the test repeats itself
-  for (const auto* layout : {&sealed_file::in_large_pieces, &sealed_file::in_pages}) {
-    format_gate::active_version() = layout == &sealed_file::in_pages ? format_gate::newest : format_gate::release_0_2;
-    const auto piece = layout->piece_bytes;
-    for (const std::size_t size : {std::size_t{0}, piece - 1, piece, piece + 1, 3 * piece, std::size_t{5'000'000}}) {
-      CAPTURE(size);
-      const disk_world world(true);
-      const auto wanted = random_bytes(size);
-      durable_file file(world.path);
-      std::vector<std::pair<std::size_t, std::size_t>> reserved;
-      while (file.size() < size) {
-        const auto part = std::string_view(wanted).substr(file.size(), 1 + random() % (2 * piece));
-        if (random() % 4 != 0) {
-          file.append(part);
-          continue;
-        }
-        reserved.emplace_back(file.size(), part.size());
-        file.reserve(part.size());
+  const auto piece = sealed_file::in_pages.piece_bytes;
+  for (const std::size_t size : {std::size_t{0}, piece - 1, piece, piece + 1, 3 * piece, std::size_t{5'000'000}}) {
+    CAPTURE(size);
+    const disk_world world(true);
+    const auto wanted = random_bytes(size);
+    durable_file file(world.path);
+    std::vector<std::pair<std::size_t, std::size_t>> reserved;
+    while (file.size() < size) {
+      const auto part = std::string_view(wanted).substr(file.size(), 1 + random() % (2 * piece));
+      if (random() % 4 != 0) {
+        file.append(part);
+        continue;
       }
-      for (const auto& [at, bytes] : reserved) file.overwrite(at, std::string_view(wanted).substr(at, bytes));
-      REQUIRE(file.flush().has_value());
-      std::string read(size - size / 3, '\0');
-      REQUIRE(file.read(size / 3, read).has_value());
-      CHECK((read == wanted.substr(size / 3)));
-      REQUIRE(file.commit().has_value());
-      CHECK((content_of(world.path) == wanted));
-      CHECK(read_file(world.path).starts_with(layout->magic));
+      reserved.emplace_back(file.size(), part.size());
+      file.reserve(part.size());
     }
+    for (const auto& [at, bytes] : reserved) file.overwrite(at, std::string_view(wanted).substr(at, bytes));
+    REQUIRE(file.flush().has_value());
+    std::string read(size - size / 3, '\0');
+    REQUIRE(file.read(size / 3, read).has_value());
+    CHECK((read == wanted.substr(size / 3)));
+    REQUIRE(file.commit().has_value());
+    CHECK((content_of(world.path) == wanted));
+    CHECK(read_file(world.path).starts_with(sealed_file::in_pages.magic));
   }
 }
 

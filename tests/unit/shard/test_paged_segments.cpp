@@ -7,7 +7,6 @@
 #include "base/work_limit.hpp"
 #include "base/work_refused.hpp"
 #include "paged_world.hpp"
-#include "storage/format_gate.hpp"
 #include "storage/index/checked_graph.hpp"
 #include "storage/seal/sealed_file.hpp"
 #include "storage/segment/segment_trailer.hpp"
@@ -287,15 +286,15 @@ TEST_CASE("a shard on disk answers like its model through updates and merges") {
   }
 }
 
-TEST_CASE("a shard moves to disk and back, and writes no trailer before the upgrade is finalized") {
+TEST_CASE("a shard moves to disk and back") {
   const disk_world world;
   disk_shard shard(world);
-  format_gate::active_version() = format_gate::release_0_2;
+  shard.core.set_block_cache(nullptr);
   shard.write(1000, 5000);
-  format_gate::active_version() = format_gate::newest;
   CHECK(shard.files_where(true) == 0);
   for (const auto& [name, file] : shard.core.open_files()) CHECK_FALSE(file->header().has_trailer);
 
+  shard.core.set_block_cache(world.cache);
   CHECK(shard.settle() > 0);
   CHECK(shard.files_where(false) == 0);
   shard.check_answers();

@@ -14,10 +14,11 @@ import pytest
 
 from node import REPOSITORY, build_dir
 from ports import free_port
+from tools.cluster import local_cluster
 
 # The embeddings guide needs an external endpoint; tests/contract/test_embeddings.py covers its requests.
-GUIDES = ["import", "search", "languages", "clients", "qdrant", "qdrant-queries", "qdrant-snapshots", "graphql", "mcp"]
-GUIDES += ["vectorizer", "graph-import", "qdrant-documents", "documents"]
+GUIDES = ["writes", "import", "search", "languages", "vectors", "on-disk", "clients", "qdrant", "graphql", "mcp"]
+GUIDES += ["vectorizer", "graph", "graph-import", "documents"]
 
 
 def examples(page):
@@ -32,6 +33,10 @@ def examples(page):
 def needs_the_model(commands):
     """test_semantic_sample.py runs these. Here `up` starts no embedder, which would download its models."""
     return any(name in commands for name in ("/collections/dictionary", "/collections/manual", "--collection manual"))
+
+
+def needs_the_cluster(commands):
+    return "$ACME" in commands or "$BIRCH" in commands
 
 
 def abridges(shown, actual):
@@ -98,7 +103,7 @@ class Terminal:
                 # The check runs this test, so it can only be looked up.
                 assert re.search(r"^ +check\b", self.run("./waggle help"), re.M)
                 continue
-            if needs_the_model(commands):
+            if needs_the_model(commands) or needs_the_cluster(commands):
                 continue
             output = self.run(commands.replace("up --semantic", "up"))
             assert shown is None or abridges(shown, json.loads(output)), f"{page}:\n{commands}\n{output}"
@@ -117,6 +122,39 @@ def test_commands_of_the_manual(tmp_path):
             terminal.follow(f"docs/guides/{guide}.md")
     finally:
         terminal.run("./waggle down")
+
+
+def adjacent_free_ports(count):
+    while (ports := [free_port() for _ in range(count)]) != list(range(ports[0], ports[0] + count)):
+        pass
+    return ports
+
+
+def test_two_tenants_on_the_cluster_of_the_readme(tmp_path, monkeypatch):
+    """`./waggle cluster up` has fixed ports and a directory in the checkout, so its program is called with others."""
+    terminal, ports = Terminal(tmp_path), adjacent_free_ports(6)
+    (tmp_path / "tools").symlink_to(REPOSITORY / "tools")
+    (tmp_path / ".curlrc").unlink()
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setattr(local_cluster, "BUILD", build_dir())
+    monkeypatch.setattr(local_cluster, "FIRST_PORT", ports[0])
+    monkeypatch.setattr(local_cluster, "FIRST_PEER_PORT", ports[3])
+    found = [each for each in examples("README.md") if needs_the_cluster(each[0])]
+    assert "./waggle cluster up\n" in found[0][0]
+    try:
+        local_cluster.up(3)
+        for commands, shown in found:
+            local = re.sub(r":1500([234])", lambda port: f":{ports[int(port[1]) - 2]}", commands)
+            output = terminal.run(local.replace("./waggle cluster up\n", ""))
+            assert shown is None or abridges(shown, json.loads(output)), f"{commands}\n{output}"
+    finally:
+        local_cluster.down()
+
+
+def test_every_page_with_commands_is_followed():
+    pages = [*REPOSITORY.glob("docs/guides/*.md"), *REPOSITORY.glob("docs/reference/*.md")]
+    with_commands = {f"{page.parent.name}/{page.stem}" for page in pages if any(examples(page))}
+    assert with_commands - {"guides/embeddings", "reference/configuration"} == {f"guides/{guide}" for guide in GUIDES}
 
 
 @pytest.mark.full

@@ -42,9 +42,9 @@ def test_every_alert_has_a_runbook():
 
 
 def test_the_manual_lists_every_alert_with_its_severity_and_runbook():
-    page = (REPOSITORY / "docs/operations/monitoring.md").read_text()
+    page = (REPOSITORY / "docs/reference/alerts.md").read_text()
     listed = re.findall(r"^\| \[`(Waggle\w+)`\]\((.*?)\) \| (\w+) \|", page, re.M)
-    assert [(name, f"docs/operations/{link}", severity) for name, link, severity in listed] == [
+    assert [(name, link.replace("..", "docs"), severity) for name, link, severity in listed] == [
         (rule["alert"], rule["annotations"]["runbook"], rule["labels"]["severity"]) for rule in RULES
     ]
 

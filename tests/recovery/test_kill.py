@@ -1,6 +1,6 @@
 """kill -9 at random moments of a mixed workload; then everything acknowledged is there, and nothing is half done.
 
-The exception is a move onto a chunked text, whose old chunks may stay (docs/guides/import.md).
+The exception is a move onto a chunked text, whose old chunks may stay (docs/reference/writes.md).
 
 WAGGLE_SEED repeats the choices of a run (not its timing); WAGGLE_KILL_ROUNDS changes the number of rounds per data
 directory.

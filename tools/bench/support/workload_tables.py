@@ -9,8 +9,6 @@ from support.workload_model import READS
 WRITES = {"import": "import until indexed", "replace": "replace 200 documents", "payload": "set a key on all points"}
 ENGINES = {"waggle": "Waggle", "library": "qdrant-edge", "base": "the earlier build"}
 TITLES = {name: row.title for name, row in READS.items()} | WRITES
-HEADLINE_ROWS = ("search", "filtered", "count", "chunks", "newest", "facet", "hybrid")
-HEADLINE_CASES = ("6,000 points", "100,000 points")
 HTTP_SECONDS = 60e-6
 #: What rounds to 0.99. The timed queries are not those that chose the ef.
 RECALL_MIN = 0.985
@@ -81,25 +79,19 @@ class Tables:
         limits = self._limits(f) if f.engine == "waggle" else ()
         return {target: None if math.isnan(most) else right and f.cpu_seconds <= most for target, most in limits}
 
-    def _time(self, f: Figure | None, mark_misses: bool) -> str:
+    def _time(self, f: Figure | None) -> str:
         if not f:
             return "–"
         text = rounded(f.cpu_seconds * (1 if f.state == "write" else 1e6)) + ("†" if f.wrong else "")
-        return f"**{text}**" if mark_misses and False in self.verdicts(f).values() else text
+        return f"**{text}**" if False in self.verdicts(f).values() else text
 
-    def _times(self, caption: str, state: str, headline: bool = False) -> str:
-        cases = [case for case in self.cases if not headline or case in HEADLINE_CASES]
-        engines = [engine for engine in self.engines if not headline or engine != "base"]
-
+    def _times(self, caption: str, state: str) -> str:
         def cell(case: str, row: str) -> str:
-            row_state = "write" if headline and row in WRITES else state
-            found = [self.figures.get((case, row_state, row, engine)) for engine in engines]
-            unit = (" s" if row in WRITES else " µs") if headline else ""
-            return " / ".join(self._time(f, not headline) for f in found) + unit if any(found) else ""
+            found = [self.figures.get((case, state, row, engine)) for engine in self.engines]
+            return " / ".join(map(self._time, found)) if any(found) else ""
 
-        names = [*HEADLINE_ROWS, *WRITES] if headline else list(TITLES)
-        rows = ([TITLES[row], *(cell(case, row) for case in cases)] for row in names)
-        return table(f"{caption}: {' / '.join(ENGINES[engine] for engine in engines)}", cases, rows)
+        rows = ([title, *(cell(case, row) for case in self.cases)] for row, title in TITLES.items())
+        return table(f"{caption}: {' / '.join(ENGINES[engine] for engine in self.engines)}", self.cases, rows)
 
     def _recalls(self) -> str:
         def cell(case: str, row: str) -> str:
@@ -131,6 +123,4 @@ class Tables:
         legend = "Bold figures miss a target."
         if any(f.wrong and f.state != "after" for f in self.figures.values()):
             legend += " † marks an engine that gave an inexact or wrong answer."
-        headline = self._times("CPU time", "idle", headline=True)
-        parts = ["<!-- docs/benchmarks.md -->", legend, *page, headline and "<!-- README.md -->", headline]
-        return "\n\n".join(filter(None, parts)) + "\n"
+        return "\n\n".join(filter(None, ["<!-- docs/benchmarks.md -->", legend, *page])) + "\n"

@@ -24,6 +24,7 @@ class Reader(Terminal):
     def __init__(self, directory):
         super().__init__(directory)
         self.environment = {**os.environ, **self.environment, "HOME": os.path.expanduser("~")}
+        self.environment["PATH"] += f":{directory}/build/release/tools/wagglectl"
         (directory / "docs").symlink_to(REPOSITORY / "docs")
         self.client = Client(self.port, timeout=300)
 

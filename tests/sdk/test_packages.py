@@ -27,14 +27,14 @@ def test_python_types(python_sdk):
         from waggle_client import AsyncClient, Client, CypherResult, SearchResult, TableResult
 
         async def use(client: Client, other: AsyncClient) -> None:
-            assert_type(client.search("c", [1.0], limit=1), SearchResult)
-            assert_type(await other.search_text("c", "bees"), SearchResult)
+            assert_type(client.query("c", vector=[1.0], limit=1), SearchResult)
+            assert_type(await other.search_batch("c", [{"text": "bees"}]), list[SearchResult])
             assert_type(await other.upsert_table("c", "rows.parquet", id_column=False), TableResult)
             assert_type(await other.cypher("RETURN $a", {"a": 1}, read_only=True), CypherResult)
             assert_type(client.reembed("c", "small").total, int)
             assert_type((await other.wait_until_embedded("c")).failed, int)
             client.upsert_table("c", [1.0])  # type: ignore[arg-type]
-            client.search("c", [1.0], limt=1)  # type: ignore[call-arg]
+            client.query("c", vector=[1.0], limt=1)  # type: ignore[call-arg]
             await other.get("c", 1.5)  # type: ignore[arg-type]
     """
     (python_sdk.directory / "typed.py").write_text(textwrap.dedent(program))
@@ -47,12 +47,12 @@ def test_python_types(python_sdk):
 def test_python_takes_and_returns_arrays(python_sdk, node):
     program = f"""
         import numpy as np
-        from waggle_client import Client
+        from waggle_client import Client, Point
 
         client = Client("http://127.0.0.1:{node.port}")
         ids = np.array([1, 2**64 - 1], np.uint64)
         vectors = np.random.default_rng(1).random((2, 8), np.float32)
-        client.upsert_arrays("c", ids, vectors, [None, {{"n": np.int64(4)}}])
+        client.upsert("c", map(Point, ids, vectors, [None, {{"n": np.int64(4)}}]))
         point = client.get("c", ids[1])
         print(point.id, point.vector.dtype, np.array_equal(point.vector, vectors[1]), point.payload)
     """
@@ -124,7 +124,7 @@ def test_go_refuses_invalid_utf8_stops_a_scroll_and_hides_the_key(go_sdk, node):
         func main() {
             ctx := context.Background()
             client, _ := waggle.New([]string{os.Getenv("WAGGLE_URL")})
-            var points []waggle.Point
+            var points []waggle.NewPoint
             for _, id := range []waggle.StringID{"a", "b\xff", "c"} {
                 points = append(points, waggle.Point{ID: id, Vector: []float32{1, 2}})
             }
@@ -144,14 +144,14 @@ def test_go_refuses_invalid_utf8_stops_a_scroll_and_hides_the_key(go_sdk, node):
 @pytest.mark.full
 def test_rust_refuses_nan_is_shared_by_threads_and_hides_the_key(rust_sdk, node):
     program = """
-        use waggle_client::{Client, Options, Point, SearchOptions};
+        use waggle_client::{Client, NewPoint, Options, QueryOptions};
 
         fn main() -> waggle_client::Result<()> {
             let client = Client::new(std::env::var("WAGGLE_URL"), Options::default())?;
-            let points = (0..3).map(|id| Point::new(id, [1.0, 2.0]));
+            let points = (0..3).map(|id| NewPoint::new(id, [1.0, 2.0]));
             let written = std::thread::scope(|scope| scope.spawn(|| client.upsert("c", points)).join().unwrap())?;
-            let options = SearchOptions { threshold: Some(f32::NAN), ..Default::default() };
-            let refused = client.search("c", [1.0, 2.0], &options).unwrap_err().kind();
+            let options = QueryOptions { threshold: Some(f32::NAN), ..Default::default() };
+            let refused = client.query("c", &options).unwrap_err().kind();
             let keyed = client.with_options(|options| options.api_key = Some("secret".into()))?;
             print!("{} {refused:?} {}", written.ids.len(), format!("{keyed:?}").contains("secret"));
             Ok(())

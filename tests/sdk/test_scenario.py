@@ -83,10 +83,11 @@ def write_points(sdk, plain):
 def write_texts(sdk, plain):
     long = " ".join(f"hive{n}" for n in range(60))
     texts = [
-        {"id": "dance", "text": "Bees dance to share directions.", "metadata": {"lang": "en"}},
-        {"id": "long", "text": long, "chunk_size": 128, "chunk_overlap": 0},
+        {"id": "dance", "text": "Bees dance to share directions.", "payload": {"lang": "en"}},
+        {"id": "long", "text": long},
     ]
-    assert sdk.ok("upsert_texts", collection="notes", texts=texts)["ids"] == ["dance", "long"]
+    written = sdk.ok("upsert_points", collection="notes", points=texts, chunk_size=128, chunk_overlap=0)
+    assert written["ids"] == ["dance", "long"]
     whole = sdk.ok("get", collection="notes", id="long")
     assert whole["payload"]["content"] == long and len(whole["chunk_ids"]) > 1
     assert stored(plain, "/collections/notes").keys() == {"dance", *whole["chunk_ids"]}
@@ -119,7 +120,7 @@ def write_while_the_leader_dies(sdk, world):
         while not answer or answer.status == 503:
             leader = cluster.leader_of(world.users["acme"])
             answer = leader.client().request(request.method, request.path, request.content, headers)
-        if committed or request.body["vectors"][0]["payload"]["n"] < 2 * BATCH_SIZE:
+        if committed or request.body["points"][0]["payload"]["n"] < 2 * BATCH_SIZE:
             return response(answer.body, answer.status)
         committed.update(stored(leader.client(headers=bearer(key)), "/collections/events"))
         leader.kill9()
@@ -146,27 +147,27 @@ def write_while_the_leader_dies(sdk, world):
 
 
 def search(sdk):
-    odd = sdk.ok("search", collection=NAME, vector=[1, 0], filter=where("isOdd", True), limit=2, include_vectors=True)
+    odd = sdk.ok("query", collection=NAME, vector=[1, 0], filter=where("isOdd", True), limit=2, with_vector=True)
     assert [(hit["id"], hit["vector"]) for hit in odd["hits"]] == [("..", [1, 1]), ("../x?y#z", [1, 3])]
-    assert ids_of(sdk.ok("search", collection=NAME, vector=[1, 0], limit=1, offset=2)) == ["a/b"]
+    assert ids_of(sdk.ok("query", collection=NAME, vector=[1, 0], limit=1, offset=2)) == ["a/b"]
     by_id = {"must": [{"has_id": [2**64 - 1]}]}
-    assert ids_of(sdk.ok("search", collection=NAME, vector=[1, 0], filter=by_id)) == [str(2**64 - 1)]
+    assert ids_of(sdk.ok("query", collection=NAME, vector=[1, 0], filter=by_id)) == [str(2**64 - 1)]
     words = {"indices": [90], "values": [3]}
     for using, vector, score in [("imageSmall", [2, 1], 3), ("key_words", words, 6), ("tokens", [[1, 0], [0, 1]], 2)]:
-        (hit,) = sdk.ok("search", collection=NAME, vector=vector, using=using)["hits"]
+        (hit,) = sdk.ok("query", collection=NAME, vector=vector, using=using)["hits"]
         assert (hit["id"], hit["score"]) == ("named", pytest.approx(score))
 
-    assert ids_of(sdk.ok("search_text", collection="notes", query="dancing bees")) == ["dance"]
-    english = sdk.ok("search_hybrid", collection="notes", query="hive7 bees", filter=where("lang", "en"))
+    assert ids_of(sdk.ok("query", collection="notes", text="dancing bees")) == ["dance"]
+    english = sdk.ok("query", collection="notes", text="hive7 bees", filter=where("lang", "en"))
     assert ids_of(english) == ["dance"]
-    hybrid = {"vector": [1, 0], "query_sparse": words, "sparse_using": "key_words", "dense_k": 1}
-    assert set(ids_of(sdk.ok("search_hybrid", collection=NAME, **hybrid))) == {".", "named"}
+    hybrid = {"vector": [1, 0], "sparse": words, "sparse_using": "key_words", "limit": 2}
+    assert set(ids_of(sdk.ok("query", collection=NAME, **hybrid))) == {".", "named"}
 
     # More queries than the node takes in one request.
     queries = [{"vector": [1, n % 3], "limit": 1} for n in range(102)]
     assert list(map(ids_of, sdk.ok("search_batch", collection=NAME, queries=queries))) == [["."], [".."], ["a/b"]] * 34
     error = sdk.fails("Batch", "search_batch", collection=NAME, queries=[*queries, {"vector": [1]}])
-    assert [failure["index"] for failure in error["failures"]] == [102]
+    assert [(failure["index"], failure["code"]) for failure in error["failures"]] == [(102, "DIMENSION_MISMATCH")]
     assert ids_of(error["results"][101]) == ["a/b"] and error["results"][102] is None
 
 
@@ -218,12 +219,12 @@ def read_without_a_majority(sdk, world):
     query, replica = {"collection": NAME, "vector": [1, 0], "limit": 1}, {"consistency": "eventual"}
     for node, other in itertools.islice(itertools.cycle(itertools.permutations(world.cluster.alive())), 100):
         sdk.connect(url_of(node), api_key=world.keys["acme"]["key"], retries=60)
-        if sdk.ok("search", replica, **query)["staleness_ms"] is not None:
+        if sdk.ok("query", replica, **query)["staleness_ms"] is not None:
             other.kill9()
             break
     assert len(world.cluster.alive()) == 1, "no replica reported its staleness"
-    world.cluster.wait_until(lambda: "error" in sdk.step("search", {"retries": 0, "timeout": 0.3}, **query))
-    assert ids_of(sdk.ok("search", replica, **query)) == ["."]
+    world.cluster.wait_until(lambda: "error" in sdk.step("query", {"retries": 0, "timeout": 0.3}, **query))
+    assert ids_of(sdk.ok("query", replica, **query)) == ["."]
 
 
 def test_scenario(sdk, world):

@@ -21,7 +21,7 @@ def refusal(status, code, retry_after=None):
 
 
 def accept(request):
-    return response({"results": [{"status": "ok", "id": str(point["id"])} for point in request.body["vectors"]]})
+    return response({"results": [{"status": "ok", "id": str(point["id"])} for point in request.body["points"]]})
 
 
 def drop(_):
@@ -167,7 +167,7 @@ def test_no_cookie_is_kept(sdk, serve):
 
 
 def test_failed_items_survive_the_failure_of_a_later_batch(sdk, serve):
-    rows = [{"status": "ok", "id": "a"}, {"status": "error", "error": "Too short", "error_type": "dimension_mismatch"}]
+    rows = [{"status": "ok", "id": "a"}, {"status": "error", "error": "Too short", "code": "DIMENSION_MISMATCH"}]
     server = serve(response({"results": rows}), refusal(429, "QUOTA_EXCEEDED", 60))
     sdk.connect(server.url)
     partial = sdk.fails("QuotaExceeded", "upsert", collection="c", points=[POINT] * 6, batch_size=2)["partial"]
@@ -188,20 +188,20 @@ def test_large_items_make_smaller_batches(sdk, serve):
     server = serve(accept)
     sdk.connect(server.url)
     sdk.ok("upsert", collection="c", points=[{**POINT, "payload": {"text": "x" * (3 << 20)}}] * 3)
-    assert [len(request.body["vectors"]) for request in server.requests] == [2, 1]
+    assert [len(request.body["points"]) for request in server.requests] == [2, 1]
 
 
 def test_options_become_headers(sdk, serve):
     server = serve(response({"results": []}, headers="X-Waggle-Staleness-Ms: 12\r\n"), accept)
     sdk.connect(f"{server.url}/prefix/", api_key=KEY, write_concern="all")
-    found = sdk.ok("search", {"consistency": "bounded:50", "api_key": "other"}, collection="a/b c", vector=[1])
+    found = sdk.ok("query", {"consistency": "bounded:50", "api_key": "other"}, collection="a/b c", vector=[1])
     assert found == {"hits": [], "staleness_ms": 12}
     sdk.ok("upsert", collection="c", points=[{**POINT, "id": 2**64 - 1}])
     read, write = server.requests
-    assert read.path == "/prefix/collections/a%2Fb%20c/search"
+    assert read.path == "/prefix/collections/a%2Fb%20c/query"
     assert (read.headers["X-Waggle-Consistency"], read.headers["Authorization"]) == ("bounded:50", "Bearer other")
     assert (write.headers["X-Waggle-Write-Concern"], write.headers["Authorization"]) == ("all", f"Bearer {KEY}")
-    assert write.body["vectors"][0]["id"] == 2**64 - 1
+    assert write.body["points"][0]["id"] == 2**64 - 1
 
 
 def test_a_short_page_does_not_end_a_scroll(sdk, serve):
@@ -237,18 +237,15 @@ def test_every_option_reaches_the_node_under_its_name(sdk, serve):
     config |= {"sharding": {"shard_count": 2}, "named_vectors": {"a": index, "b": {"type": "sparse", "idf": True}}}
     sparse = {"indices": [1], "values": [0.5]}
     point = {**POINT, "payload": {"a": None}, "sparse": sparse, "expires_at": 2**42}
-    text = {"id": 1, "text": "t", "expires_at": 2**42, "auto_chunk": False, "chunk_size": 9, "chunk_overlap": 0}
-    query = {"query": "q", "vector": [1], "using": "a", "query_sparse": sparse, "sparse_using": "b", "alpha": 0}
-    query |= {"algorithm": "weighted", "dense_k": 3, "sparse_k": 4, "limit": 5, "offset": 6, "threshold": 0}
-    query |= {"params": {"ef": 7, "exact": True}, "include_vectors": True, "include_payload": False}
+    upsert = {"points": [point, {"id": 1, "text": "t"}], "auto_chunk": False, "chunk_size": 9, "chunk_overlap": 0}
+    query = {"text": "q", "vector": [1], "using": "a", "sparse": sparse, "alpha": 0, "threshold": 0}
     server = serve(refusal(400, "VALIDATION_ERROR"))
     sdk.connect(server.url)
     sdk.fails("InvalidRequest", "create_collection", **config)
-    sdk.fails("InvalidRequest", "upsert", collection="c", points=[point])
-    sdk.fails("InvalidRequest", "upsert_texts", collection="c", texts=[text])
-    sdk.fails("InvalidRequest", "search_hybrid", collection="c", **query)
-    batches = [{"collection": "c", "vectors": [point]}, {"collection": "c", "texts": [text]}]
-    assert [request.body for request in server.requests] == [config, *batches, {**query, "compact": True}]
+    sdk.fails("InvalidRequest", "upsert_points", collection="c", **upsert)
+    sdk.fails("InvalidRequest", "search_batch", collection="c", queries=[query])
+    bodies = [config, {**upsert, "continue_on_error": True}, {"queries": [query]}]
+    assert [request.body for request in server.requests] == bodies
 
 
 def test_an_update_sends_empty_and_zero_values(sdk, serve):

@@ -68,6 +68,8 @@ def test_a_document_is_put_awaited_read_and_deleted(sdk, models):
     assert (found["status"], found["text"], found["metadata"], found["source"]) == ("ready", text, metadata, "a b")
     assert found["hash"] == hashlib.sha256(text.encode()).hexdigest()
     assert not sdk.ok("put_document", collection="c", document=document)["changed"]
+    patched = sdk.ok("patch_document", collection="c", id=id, metadata={"other_key": None, "newKey": 2})
+    assert (patched["id"], patched["metadata"]) == (id, {"someKey": 2**63 - 1, "newKey": 2})
     assert sdk.ok("delete_document", collection="c", id=id) is None
     for op in ("get_document", "delete_document"):
         assert sdk.fails("NotFound", op, collection="c", id=id)["code"] == "VECTOR_NOT_FOUND"

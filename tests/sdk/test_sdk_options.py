@@ -16,8 +16,8 @@ from sdk_packages import SOURCES
 TYPES = {
     "QueryOptions": ("Query", set()),
     "Rerank": ("Rerank", set()),
-    "Point": ("NewPoint", {"embedding"}),
-    "Chunking": ("Upsert", {"points", "batch"}),
+    "Point": ("NewPoint", {"embedding", "auto_chunk", "chunk_size", "chunk_overlap"}),
+    "Chunking": ("Upsert", {"points", "batch", "continue_on_error"}),
     "CollectionConfig": ("NewCollection", {"name", "config", "vectors", "graph", "vector_source"}),
     "TextAnalysis": ("TextAnalysis", set()),
 }
@@ -66,18 +66,13 @@ def test_every_option_of_the_document_is_sent(sdk, serve, samples):
     server = serve(response({"code": "VALIDATION_ERROR", "message": "Refused"}, 400))
     sdk.connect(server.url)
     upsert, config = {"points": [samples["Point"]], **samples["Chunking"]}, {"name": "c", **samples["CollectionConfig"]}
-    text = {"query": "q", "rerank": samples["Rerank"], "keyword_only": True}
-    if sdk.project.language in ("go", "rust"):  # Their released structs take no new fields.
-        text = {"query": "q"}
     sdk.fails("InvalidRequest", "query", collection="c", **samples["QueryOptions"])
     sdk.fails("InvalidRequest", "upsert_points", collection="c", **upsert)
     sdk.fails("InvalidRequest", "create_collection", **config)
-    sdk.fails("InvalidRequest", "search_text", collection="c", **text)
     assert [(request.path, request.body) for request in server.requests] == [
         ("/collections/c/query", samples["QueryOptions"]),
-        ("/collections/c/points", upsert),
+        ("/collections/c/points", {**upsert, "continue_on_error": True}),
         ("/collections", config),
-        ("/collections/c/search/text", {**text, "compact": True, "include_vectors": False}),
     ]
 
 
@@ -118,14 +113,26 @@ def test_vectors_and_texts_are_written_and_found(sdk, running):
     assert not any(hit.get("vector") for hit in hits)
 
     more = [{"id": n, "vector": [1] if n == 3 else [1, n] * 32} for n in range(6)]
-    error = sdk.fails("InvalidRequest", "upsert_points", collection="c", points=more, batch_size=2)
-    assert error["partial"]["ids"] == ["0", "1", None, None]
-    sdk.fails("NotFound", "get", collection="c", id=2)
+    error = sdk.fails("Batch", "upsert_points", collection="c", points=more, batch_size=2)
+    assert error["partial"]["ids"] == ["0", "1", "2", None, "4", "5"]
+    assert error["partial"]["created_collection"] is None
+    sdk.fails("NotFound", "get", collection="c", id=3)
 
 
-def test_an_upsert_is_retried_under_its_id_and_must_be_acknowledged(sdk, serve):
-    done = {"status": "acknowledged"}
-    server = serve(response({}, 503), response(done), response({}), response({**done, "ids": []}))
+def test_an_upsert_tells_of_the_collection_that_it_created_and_a_point_of_its_expiry(sdk, running):
+    running.client().delete("/collections/new")
+    sdk.connect(f"http://127.0.0.1:{running.port}")
+    points = [{"id": "a", "vector": [1, 2], "expires_at": 2**42}, {"id": "b", "vector": [2, 1]}]
+    created = sdk.ok("upsert_points", collection="new", points=points, batch_size=1)["created_collection"]
+    found = running.client().ok("GET", "/collections/new")
+    assert created == {name: found[name] for name in ("name", "dimension", "metric", "embedding_provider")}
+    assert [point["expires_at"] or None for point in sdk.ok("scroll", collection="new")] == [2**42, None]
+    assert sdk.ok("get", collection="new", id="a")["expires_at"] == 2**42
+
+
+def test_an_upsert_is_retried_under_its_id_and_needs_a_result_for_each_point(sdk, serve):
+    done = {"results": [{"status": "ok", "id": "1"}]}
+    server = serve(response({}, 503), response(done), response({}), response({"results": []}))
     sdk.connect(server.url)
     call = {"collection": "c", "points": [{"id": 1, "vector": [1]}]}
     assert sdk.ok("upsert_points", **call, request_id="r")["ids"] == ["1"]

@@ -36,7 +36,7 @@ def test_a_permanent_error_is_not_repeated(sdk, start, models):
     start()
     for refusal in [(401, {}), (429, {"error": {"code": "insufficient_quota"}}), (200, {"data": [{"embedding": [1]}]})]:
         models.calls, models.script = [], [refusal] * 2
-        error = sdk.fails("Unavailable", "upsert_texts", collection="docs", texts=[{"id": "a", "text": "bees"}])
+        error = sdk.fails("Unavailable", "upsert_points", collection="docs", points=[{"id": "a", "text": "bees"}])
         assert (error["code"], len(models.calls)) == ("NOT_READY", 1)
 
 
@@ -44,7 +44,7 @@ def test_a_permanent_error_is_not_repeated(sdk, start, models):
 def test_a_large_call_is_stored(sdk, start, models):
     node, models.seconds = start(), 0.5
     texts = [{"id": f"t{n}", "text": f"text{n:05} " * 1000} for n in range(500)]
-    sdk.ok("upsert_texts", collection="docs", texts=texts)
+    sdk.ok("upsert_points", collection="docs", points=texts)
     stored = node.client().ok("GET", "/collections/docs")["vector_count"]
     assert stored == sum(len(call["input"]) for call in models.calls) >= 2500
 
@@ -52,5 +52,5 @@ def test_a_large_call_is_stored(sdk, start, models):
 @pytest.mark.full
 def test_a_call_that_takes_several_deadlines_is_stored(sdk, start, models):
     node, models.seconds = start({"server.request_timeout_ms": "3000"}, concurrency=1, batch_max=1), 0.25
-    sdk.ok("upsert_texts", collection="docs", texts=[{"id": f"t{n}", "text": f"bee {n}"} for n in range(25)])
+    sdk.ok("upsert_points", collection="docs", points=[{"id": f"t{n}", "text": f"bee {n}"} for n in range(25)])
     assert node.client().ok("GET", "/collections/docs")["vector_count"] == 25

@@ -70,7 +70,8 @@ FRAME = "pd.DataFrame({'ID': ['a', 'b'], 'Text': T, 'embedding': list(np.array(V
 
 def check_frame(collection, result):
     layout = {"id_column": "ID", "vector_columns": ["embedding"], "dimension": 3, "text_column": "Text"}
-    layout |= {"expiry_column": None, "payload_columns": {"year": "integer"}, "merged_column": None}
+    layout |= {"expiry_column": None, "payload_columns": ["year"], "merged_column": None}
+    assert result.pop("created_collection")["dimension"] == 3
     assert result == {"layout": layout, "ids": ["a", "b"], "notes": [], "failures": [], "missing": []}
     assert collection.stored("vector") == dict(zip("ab", VECTORS, strict=True))
     payloads = collection.stored("payload")
@@ -126,36 +127,24 @@ def components(names):
 @pytest.mark.parametrize(
     "columns",
     [
-        *({name: VECTORS} for name in ("values", "Embeddings", "emb", "titleVector", "text_embedding_3")),
-        {"vector": VECTORS, "data": [[1, 2], [3, 4]], "box": [[0.5, 1.5]] * 2, "embedding_model": ["m", "m"]},
-        {"embedding": ["[0.9, 0.1, 0.25]", "[ 0.1  0.9\n -0.5 ]"]},
-        {"embedding": ["{0.9,0.1,0.25}", "[np.float32(0.1), np.float32(0.9), np.float32(-5e-1)]"]},
-        *(components(names) for names in (["V1", "V2", "V3"], ["emb_0", "emb_1", "emb_2"], "012")),
+        *({name: VECTORS} for name in ("vector", "Embedding", "emb", "VEC")),
+        {"vector": VECTORS, "data": [[1, 2], [3, 4]], "title_emb": [[0.5, 1.5]] * 2, "embedding_model": ["m", "m"]},
     ],
     ids=lambda columns: ",".join(columns),
 )
-def test_the_vector_is_recognised(collection, columns):
+def test_the_vector_has_a_default_name(collection, columns):
     collection.upsert({"id": ["a", "b"], "text": TEXTS} | columns)
     assert list(collection.stored("vector").values()) == VECTORS
-
-
-def test_components_are_in_the_order_of_their_numbers(collection):
-    collection.upsert({"id": ["a"]} | {f"v{n}": [(n + 1) / 100] for n in sorted(range(12), key=str)})
-    assert collection.stored("vector") == {"a": [(n + 1) / 100 for n in range(12)]}
 
 
 @pytest.mark.parametrize(
     ("columns", "cause", "arguments"),
     [
-        ({"text": TEXTS, "ada": VECTORS}, "'ada' looks like a vector", {"vector_column": "ada"}),
-        ({"text": TEXTS, "ada": list(map(str, VECTORS))}, "'ada' looks like a vector", {"vector_column": "ada"}),
-        ({"text": TEXTS} | components(["f0", "f1", "f2"]), "'f0' looks like", {"vector_column": ["f0", "f1", "f2"]}),
-        (components(["v0", "v1", "v3"]), "a number is missing", {"vector_column": ["v0", "v1", "v3"]}),
-        ({"emb": [[1, 2]] * 2, "title_emb": VECTORS}, "several vectors", {"vector_column": "title_emb"}),
-        ({"emb": ["AAAA"] * 2, "e": VECTORS}, "not a list of numbers", {"vector_column": "e"}),
-        ({"emb": ["[0.1 ... 0.2]"] * 2, "e": VECTORS}, "cut short", {"vector_column": "e"}),
-        ({"emb": VECTORS, "id": [1, 2], "_id": [3, 4]}, "'id', '_id' could each be the id", {"id_column": "_id"}),
-        ({"emb": VECTORS, "text": TEXTS, "content": TEXTS}, "could each be the text", {"text_column": "content"}),
+        ({"text": TEXTS, "ada": VECTORS}, "Name one of 'text', 'ada'", {"vector_column": "ada"}),
+        (components(["v0", "v1", "v2"]), "has no column 'vector'", {"vector_column": ["v0", "v1", "v2"]}),
+        ({"emb": [[1, 2]] * 2, "vec": VECTORS}, "'emb', 'vec'. Choose", {"vector_column": "vec"}),
+        ({"emb": VECTORS, "id": [1, 2], "_id": [3, 4]}, "'id', '_id'. Choose", {"id_column": "_id"}),
+        ({"emb": VECTORS, "text": TEXTS, "content": TEXTS}, "'text', 'content'. Choose", {"text_column": "content"}),
     ],
 )
 def test_ambiguity_is_refused_with_the_argument_that_settles_it(collection, columns, cause, arguments):
@@ -175,49 +164,37 @@ def test_a_mistyped_column_is_refused(collection, argument):
 
 def test_other_refusals_and_a_dry_run_write_nothing(collection):
     assert "'id_field'" in collection.raised("TypeError", FRAME, id_field="ID").message
-    assert "'title'" in collection.raised("TableError", {"title": TEXTS}).message
+    assert "'title'" in collection.raised("TableError", {"title": TEXTS}, vector_column=False).message
     assert "is no table" in collection.raised("TableError", "np.array(V)").message
     assert "No such file" in collection.raised("TableError", "'missing.parquet'").message
     assert "'o' has a object" in collection.raised("TableError", f"{FRAME}.assign(o=object())").message
-    twice = "pd.DataFrame([V], columns=['emb', 'emb'])"
-    assert "vector_column='emb_2'" in collection.raised("TableError", twice).message
     result = collection.upsert(FRAME, dry_run=True)
     assert (result["ids"], result["layout"]["dimension"]) == ([], 3)
     assert collection.points() is None
 
 
 def test_a_row_without_a_sound_vector_fails_alone(collection):
-    vectors = "[[1.5, 2], None, V[0], [1, nan, 3], V[1], np.array([1, 2, inf])]"
-    failures = collection.failures(f"pd.DataFrame({{'id': range(6), 'text': 'words', 'emb': {vectors}}})")
+    vectors = "[[1.5, 2], None, V[0], [1, nan, 3], V[1], np.array([1, 2, inf]), str(V[0])]"
+    failures = collection.failures(f"pd.DataFrame({{'id': range(7), 'text': 'words', 'emb': {vectors}}})")
     assert failures == {
         0: "The vector has 2 dimensions; the table's have 3",
-        1: "The row has no vector in 'emb'",
+        1: "The vector in 'emb' is not a list: null",
         3: "The vector in 'emb' has null, NaN or infinity at index 1",
         5: "The vector in 'emb' has null, NaN or infinity at index 2",
+        6: "The vector in 'emb' is not a list: \"[0.9, 0.1, 0.25]\"",
     }
     assert collection.stored("vector") == {"2": VECTORS[0], "4": VECTORS[1]}
 
 
 def test_texts_are_embedded_and_chunked(collection):
-    result = collection.upsert({"id": ["a", "b"], "text": [TEXTS[0], "long text. " * 300], "tags": [[1, 2], []]})
+    columns = {"id": ["a", "b"], "text": [TEXTS[0], "long text. " * 300], "tags": [[1, 2], []]}
+    assert "vector_column=False" in collection.raised("TableError", columns).message
+    result = collection.upsert(columns, vector_column=False)
     assert (result["ids"], result["layout"]["vector_columns"]) == (["a", "b"], [])
-    assert collection.failures({"id": ["c", "d"], "text": [TEXTS[1], None]}) == {1: "The row has no text in 'text'"}
+    failures = collection.failures({"id": ["c", "d"], "text": [TEXTS[1], None]}, vector_column=False)
+    assert failures == {1: "The row has no text in 'text'"}
     payloads = collection.stored("payload")
     assert list(payloads) == ["a", "b#0", "b#1", "c"] and payloads["a"] == {"content": TEXTS[0], "tags": [1, 2]}
-
-
-@pytest.mark.parametrize("first", [{"emb": VECTORS}, {"emb": VECTORS, "text": TEXTS}], ids=["bare", "with-texts"])
-def test_word_hashes_do_not_join_the_vectors_of_a_model(collection, first):
-    collection.upsert(first)
-    assert "vector_column=False" in collection.raised("TableError", {"text": TEXTS}).message
-    assert len(collection.points()) == 2
-    collection.upsert({"text": TEXTS}, vector_column=False)
-    assert len(collection.points()) == 4
-
-
-def test_a_vector_after_the_sample_ends_the_embedding(collection):
-    error = collection.raised("TableError", {"text": ["word"] * 1001, "ada": [None] * 1000 + VECTORS[:1]})
-    assert "'ada' looks like a vector in row 1000" in error.message and len(error.partial["ids"]) == 1000
 
 
 def test_tables_without_ids_do_not_overwrite_each_other(collection):
@@ -237,14 +214,13 @@ def test_ids_are_exact_and_are_not_repeated_or_made_up(collection):
 def test_no_field_is_dropped(collection):
     metadata = [{"lang": "en", "title": "inner", "content": "third"}, {"page": 2}]
     columns = {"_id": ["a", "b"], "title": ["A", "B"], "text": TEXTS, "content": ["x", "y"], "metadata": metadata}
-    result = collection.upsert(columns, text_column="text")
+    result = collection.upsert(columns, text_column="text", vector_column=False)
     inner = {"title": "inner", "content": "third"}
     assert collection.stored("payload") == {
         "a": {"content": TEXTS[0], "source_content": "x", "title": "A", "lang": "en", "metadata": inner},
         "b": {"content": TEXTS[1], "source_content": "y", "title": "B", "page": 2},
     }
-    assert len(result["notes"]) == 4 and "'source_content'" in result["notes"][0]
-    assert "embedding model" in result["notes"][1]
+    assert len(result["notes"]) == 3 and "'source_content'" in result["notes"][0]
 
 
 def test_python_objects_in_a_dataframe(collection):
@@ -274,12 +250,7 @@ def test_expiry(collection):
     failures = collection.failures(columns)
     assert list(failures) == [3, 4] and "in the past, as Unix milliseconds" in failures[3] and "zone" in failures[4]
     assert collection.stored("payload") == {id: {} for id in "abc"}
-    # No route returns a point's expiry, so it is taken from the request.
-    code = (
-        "from waggle_client.table_upsert import upsert_table; next(upsert_table(name, pd.DataFrame(c))).body.decode()"
-    )
-    sent = json.loads(collection.run(code, c=columns))["vectors"]
-    assert [point.get("expires_at") for point in sent] == [YEAR_2100_MS, YEAR_2100_MS, None]
+    assert collection.stored("expires_at") == {"a": YEAR_2100_MS, "b": YEAR_2100_MS, "c": None}
     collection.upsert(columns, expiry_column=False)
     assert [payload["expires_at"] for payload in collection.stored("payload").values()] == times
 

@@ -61,15 +61,10 @@ type CollectionConfig struct {
 	EmbeddingProvider      string                  `json:"embedding_provider,omitempty"`
 	Sharding               *Sharding               `json:"sharding,omitempty"`
 	WriteConsistencyFactor int                     `json:"write_consistency_factor,omitempty"`
-}
-
-// NewCollection has every setting of a new collection. A zero field takes the node's default.
-type NewCollection struct {
-	CollectionConfig
-	ReplicationFactor int           `json:"replication_factor,omitempty"`
-	TextAnalysis      *TextAnalysis `json:"text_analysis,omitempty"`
-	OptionalVector    bool          `json:"optional_vector,omitempty"`
-	OnDisk            bool          `json:"on_disk,omitempty"`
+	ReplicationFactor      int                     `json:"replication_factor,omitempty"`
+	TextAnalysis           *TextAnalysis           `json:"text_analysis,omitempty"`
+	OptionalVector         bool                    `json:"optional_vector,omitempty"`
+	OnDisk                 bool                    `json:"on_disk,omitempty"`
 }
 
 // Collection has the main fields of a collection.
@@ -86,44 +81,36 @@ type Collection struct {
 	SizeBytes         uint64                  `json:"size_bytes"`
 	// Status is "ready", "indexing" or "degraded".
 	Status string `json:"status"`
+	// VectorSource is "automatic", "model", "word_hashes", "client" or "none".
+	VectorSource string `json:"vector_source"`
 }
 
 func (c Collection) complete() bool { return c.Name != "" }
 
-// CollectionWithSource also says where the collection's vectors come from.
-type CollectionWithSource struct {
-	Collection
-	// VectorSource is "automatic", "model", "word_hashes", "client" or "none"; empty if the server is older than 0.3.0.
-	VectorSource string `json:"vector_source"`
+// CreatedCollection is a collection that an upsert created.
+type CreatedCollection struct {
+	Name              string `json:"name"`
+	Dimension         int    `json:"dimension"`
+	Metric            string `json:"metric"`
+	EmbeddingProvider string `json:"embedding_provider"`
 }
 
 // CreateCollection fails with [ErrConflict] if the name is taken.
 func (c *Client) CreateCollection(ctx context.Context, name string, config CollectionConfig, options ...WriteOption) (Collection, error) {
-	return c.CreateCollectionWith(ctx, name, NewCollection{CollectionConfig: config}, options...)
-}
-
-// CreateCollectionWith is [Client.CreateCollection] with every setting.
-func (c *Client) CreateCollectionWith(ctx context.Context, name string, config NewCollection, options ...WriteOption) (Collection, error) {
 	body := struct {
 		Name exactString `json:"name"`
-		NewCollection
+		CollectionConfig
 	}{exactString(name), config}
 	return read[Collection](c.write(ctx, post("/collections", body), options))
 }
 
 // GetCollection fails with [ErrNotFound] if the tenant has no such collection.
 func (c *Client) GetCollection(ctx context.Context, name string) (Collection, error) {
-	all, err := c.GetCollectionWithSource(ctx, name)
-	return all.Collection, err
-}
-
-// GetCollectionWithSource is [Client.GetCollection] with the source of the vectors.
-func (c *Client) GetCollectionWithSource(ctx context.Context, name string) (CollectionWithSource, error) {
 	path, err := collectionPath(name)
 	if err != nil {
-		return CollectionWithSource{}, err
+		return Collection{}, err
 	}
-	return read[CollectionWithSource](c.get(ctx, path))
+	return read[Collection](c.get(ctx, path))
 }
 
 type collectionsReply struct {

@@ -100,39 +100,25 @@ func (c *Client) PutDocument(ctx context.Context, collection string, document Ne
 	return read[DocumentPut](c.putWhenThereIsRoom(ctx, collection, next))
 }
 
-type documentsReply struct {
-	Documents []struct{ ID, Status, Error, Code string }
-}
-
-func (r documentsReply) complete() bool { return r.Documents != nil }
-
 // PutDocuments is like [Client.PutDocument], for any number. It ends with [ErrBatch] if some were rejected.
 func (c *Client) PutDocuments(ctx context.Context, collection string, documents []NewDocument, options ...WriteOption) (BatchResult, error) {
 	path, err := collectionPath(collection)
 	if err != nil {
 		return BatchResult{}, err
 	}
-	send := func(items []json.RawMessage, _ []int, requestID string) ([]batchRow, *Response, error) {
-		next := post(path+"/documents", map[string]any{"documents": items})
-		next.requestID, next.reportsItems = requestID, true
-		response, err := c.putWhenThereIsRoom(ctx, collection, next)
-		body, err := read[documentsReply](response, err)
-		if err != nil {
-			return nil, nil, err
-		}
-		if len(body.Documents) != len(items) {
-			return nil, nil, response.unexpected(nil)
-		}
-		rows := make([]batchRow, len(items))
-		for n, put := range body.Documents {
-			rows[n] = batchRow{Status: "ok", ID: put.ID}
-			if put.Status == "rejected" {
-				rows[n] = batchRow{Status: put.Status, Error: put.Error, ErrorType: put.Code}
-			}
-		}
-		return rows, response, nil
+	send := func(items []json.RawMessage, requestID string) (*Response, error) {
+		return c.putWhenThereIsRoom(ctx, collection, postItems(path+"/documents", map[string]any{"documents": items}, requestID))
 	}
 	return sendBatches(batchWriter{client: c, send: send, maxBytes: maxDocumentBatchBytes}, documents, options)
+}
+
+// PatchDocument merges metadata into the document's, where nil removes a member. It returns the document without its text.
+func (c *Client) PatchDocument(ctx context.Context, collection, id string, metadata Payload, options ...WriteOption) (StoredDocument, error) {
+	path, err := documentPath(collection, id)
+	if err != nil {
+		return StoredDocument{}, err
+	}
+	return read[StoredDocument](c.write(ctx, call{method: http.MethodPatch, target: path, body: Payload{"metadata": metadata}}, options))
 }
 
 // GetDocument fails with [ErrNotFound] if there is none.

@@ -16,6 +16,8 @@ type StoredPoint struct {
 	Sparse       *Sparse      `json:"sparse"`
 	Version      uint64       `json:"version"`
 	ChunkIDs     []string     `json:"chunk_ids"`
+	// ExpiresAt is in Unix milliseconds, or 0.
+	ExpiresAt int64 `json:"expires_at"`
 	// StalenessMs is how old the data can be, if a replica served the read.
 	StalenessMs *int64 `json:"staleness_ms"`
 }
@@ -48,9 +50,8 @@ type Changes struct {
 	// NamedVectors replaces the vectors that it names. A nil vector is deleted.
 	NamedVectors NamedVectors `json:"named_vectors,omitempty"`
 	Sparse       *Sparse      `json:"sparse,omitempty"`
-	// Payload, or Metadata, replaces the payload. The text stays, unless it names "content".
+	// Payload replaces the payload. The text stays, unless it names "content".
 	Payload   Payload `json:"payload,omitempty"`
-	Metadata  Payload `json:"metadata,omitempty"`
 	Text      *string `json:"text,omitempty"`
 	IfVersion *uint64 `json:"if_version,omitempty"`
 }
@@ -61,15 +62,11 @@ func (c *Client) Update(ctx context.Context, collection string, id ID, changes C
 		Collection exactString `json:"collection"`
 		ID         ID          `json:"id"`
 		Changes
-		// These hide the fields of Changes, whose omitempty would drop the empty map that clears a payload.
-		Payload  *Payload `json:"payload,omitempty"`
-		Metadata *Payload `json:"metadata,omitempty"`
+		// This hides the field of Changes, whose omitempty would drop the empty map that clears a payload.
+		Payload *Payload `json:"payload,omitempty"`
 	}{Collection: exactString(collection), ID: id, Changes: changes}
 	if changes.Payload != nil {
 		body.Payload = &changes.Payload
-	}
-	if changes.Metadata != nil {
-		body.Metadata = &changes.Metadata
 	}
 	return readPoint(c.write(ctx, post("/update", body), options))
 }

@@ -2,6 +2,8 @@ package waggle
 
 import "context"
 
+const maxBatchQueries = 100
+
 // Rerank reorders the best candidates with a reranking model. An empty one takes the node's defaults.
 type Rerank struct {
 	Provider   string `json:"provider,omitempty"`
@@ -35,39 +37,80 @@ type QueryOptions struct {
 	Exact       bool `json:"exact,omitempty"`
 }
 
-// QueryHit is a point that a query found.
-type QueryHit struct {
-	Hit
+// Hit is a point that a search found.
+type Hit struct {
+	ID           string       `json:"id"`
+	Score        float64      `json:"score"`
+	Vector       Dense        `json:"vector"`
+	Payload      Payload      `json:"payload"`
+	NamedVectors NamedVectors `json:"named_vectors"`
+	Distance     *float64     `json:"distance"`
 	// Group is the value of the key GroupBy.
 	Group any `json:"group,omitempty"`
 }
 
-// QueryResult has the hits, best first.
-type QueryResult struct {
-	Hits []QueryHit `json:"hits"`
+// SearchResult has the hits, best first.
+type SearchResult struct {
+	Hits []Hit `json:"hits"`
 	// StalenessMs is how old the data can be, if a replica served the read.
 	StalenessMs *int64 `json:"staleness_ms"`
 }
 
-type queryReply struct{ Results []QueryHit }
+type queryReply struct{ Results []Hit }
 
 func (r queryReply) complete() bool { return r.Results != nil }
 
+func searchResult(hits []Hit, response *Response) SearchResult {
+	for n := range hits {
+		if len(hits[n].Vector) == 0 {
+			hits[n].Vector = nil
+		}
+	}
+	return SearchResult{hits, response.stalenessMs()}
+}
+
 // Query searches by words, by meaning or by both.
-func (c *Client) Query(ctx context.Context, collection string, options QueryOptions) (QueryResult, error) {
+func (c *Client) Query(ctx context.Context, collection string, options QueryOptions) (SearchResult, error) {
 	path, err := collectionPath(collection)
 	if err != nil {
-		return QueryResult{}, err
+		return SearchResult{}, err
 	}
 	response, err := c.send(ctx, post(path+"/query", options))
 	body, err := read[queryReply](response, err)
 	if err != nil {
-		return QueryResult{}, err
+		return SearchResult{}, err
 	}
-	for n := range body.Results {
-		if len(body.Results[n].Vector) == 0 {
-			body.Results[n].Vector = nil
+	return searchResult(body.Results, response), nil
+}
+
+// SearchBatch is like [Client.Query], for any number. If some fail, it returns [ErrBatch] and the results, which are nil for those.
+func (c *Client) SearchBatch(ctx context.Context, collection string, queries []QueryOptions) ([]*SearchResult, error) {
+	path, err := collectionPath(collection)
+	if err != nil {
+		return nil, err
+	}
+	results := make([]*SearchResult, len(queries))
+	var failures []ItemFailure
+	for start := 0; start < len(queries); start += maxBatchQueries {
+		batch := queries[start:]
+		if len(batch) > maxBatchQueries {
+			batch = batch[:maxBatchQueries]
+		}
+		response, err := c.send(ctx, postItems(path+"/query/batch", map[string]any{"queries": batch}, ""))
+		body, err := readBatch(response, err, len(batch))
+		if err != nil {
+			return nil, err
+		}
+		for n, row := range body.Results {
+			if row.Status == "ok" {
+				results[start+n] = Ptr(searchResult(row.Results, response))
+			} else {
+				failures = append(failures, ItemFailure{start + n, row.Code, row.Error})
+			}
 		}
 	}
-	return QueryResult{body.Results, response.stalenessMs()}, nil
+	if len(failures) > 0 {
+		return results, batchError(failures, len(queries))
+	}
+	return results, nil
 }

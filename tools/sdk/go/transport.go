@@ -19,7 +19,6 @@ import (
 const (
 	firstBackoff = 100 * time.Millisecond
 	maxBackoff   = 2 * time.Second
-	nodeDeadline = 30 * time.Second
 )
 
 // These share a status with transient errors, but waiting does not fix their cause.
@@ -87,18 +86,14 @@ func (c *Client) send(ctx context.Context, next call) (*Response, error) {
 	}
 	endpoint := int(c.endpoints.current.Load())
 	outcomeUnknown := false
-	var spent time.Duration
 	for retried := 0; ; retried++ {
 		base := c.endpoints.urls[endpoint]
-		began := time.Now()
 		response, mayHaveRun, err := c.attempt(ctx, base, next, content)
-		spent += time.Since(began)
 		var failure *Error
 		switch {
 		case err != nil:
 			failure = &Error{Kind: ErrTransport, Message: fmt.Sprintf("no response from %s: %v", base, err), cause: err}
 		case response.Status < 300, next.reportsItems && response.Status == http.StatusUnprocessableEntity:
-			response.deadlineShare = float64(spent) / math.Min(float64(c.settings.timeout), float64(nodeDeadline))
 			return response, nil
 		default:
 			failure = errorOf(response)

@@ -37,15 +37,9 @@ type Quota struct {
 	Collections Limit              `json:"collections"`
 	Vectors     Limit              `json:"vectors"`
 	Storage     Limit              `json:"storage"`
+	Graph       *GraphQuota        `json:"graph"`
 	Monthly     Limit              `json:"monthly"`
 	RateLimits  map[string]*uint64 `json:"rate_limits"`
-}
-
-// QuotaWithGraph also has the limits of the tenant's property graph.
-type QuotaWithGraph struct {
-	Quota
-	// Graph is nil if the server is older than 0.3.0.
-	Graph *GraphQuota `json:"graph"`
 }
 
 type usageReply struct{ Stats *Usage }
@@ -61,18 +55,12 @@ func (c *Client) Usage(ctx context.Context) (Usage, error) {
 	return *body.Stats, nil
 }
 
-type quotaReply struct{ Quota QuotaWithGraph }
+type quotaReply struct{ Quota Quota }
 
 func (r quotaReply) complete() bool { return r.Quota.TenantID != "" }
 
 // Quota returns the tenant's limits, and how much of each is used.
 func (c *Client) Quota(ctx context.Context) (Quota, error) {
-	all, err := c.QuotaWithGraph(ctx)
-	return all.Quota, err
-}
-
-// QuotaWithGraph is [Client.Quota] with the limits of the property graph.
-func (c *Client) QuotaWithGraph(ctx context.Context) (QuotaWithGraph, error) {
 	body, err := read[quotaReply](c.get(ctx, "/hub/usage/quota"))
 	return body.Quota, err
 }

@@ -20,8 +20,6 @@ type Response struct {
 	Body   []byte
 
 	requestID string
-	// The time of all attempts, without the waits between them, as a share of one attempt's deadline.
-	deadlineShare float64
 }
 
 // JSON decodes the body into value. Numbers that have no type there become json.Number, and so stay exact.

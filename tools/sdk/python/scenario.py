@@ -10,7 +10,7 @@ from typing import Any
 
 import numpy as np
 
-from waggle_client import AsyncClient, Client, NewDocument, Point, Response, Sparse, Text, WaggleError, path_segment
+from waggle_client import AsyncClient, Client, NewDocument, Point, Response, Sparse, WaggleError, path_segment
 
 
 def to_vector(value: Any) -> Any:
@@ -23,14 +23,12 @@ def to_native(members: dict[str, Any]) -> dict[str, Any]:
     """Gives the arguments the types that a user would pass."""
     native = dict(members)
     for name, value in members.items():
-        if name in ("vector", "sparse", "query_sparse"):
+        if name in ("vector", "sparse"):
             native[name] = to_vector(value)
         elif name == "named_vectors":
             native[name] = {key: to_vector(vector) for key, vector in value.items()}
         elif name == "points":
             native[name] = (Point(**to_native(point)) for point in value)
-        elif name == "texts":
-            native[name] = [Text(text.pop("id", None), **text) for text in value]
         elif name == "document":
             native[name] = NewDocument(**value)
         elif name == "documents":

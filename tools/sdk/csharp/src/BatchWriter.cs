@@ -4,43 +4,32 @@ using System.Text.Json;
 namespace Waggle;
 
 /// <summary>What the node reports on one item of a batch.</summary>
-internal sealed record Row(string Status, string? Id = null, string? ClientId = null, string Error = "", string? ErrorType = null, Hit[]? Results = null)
+internal sealed record Row(string Status, string? Id = null, string? Code = null, string Error = "", string? ErrorType = null, Hit[]? Results = null);
+
+/// <summary>A row for each item, and the collection that the request created.</summary>
+internal sealed record Report(Row[]? Results = null, Row[]? Documents = null, CreatedCollectionInfo? CreatedCollection = null)
 {
-    public static Row[] AllOf(Response response, int count) =>
-        response.Json<Reply>().Results is var rows && rows.Length == count ? rows : throw response.Unexpected();
-
-    /// <summary>The node does not repeat the ids of vectors that all have one.</summary>
-    public static Row[] OfUpsert(Response response, string?[] given)
-    {
-        var reply = response.Json<UpsertReply>();
-        var ids = reply.Ids ?? given;
-        return reply.Status == "acknowledged" && ids.Length == given.Length ? [.. ids.Select(id => new Row("ok", id))] : throw response.Unexpected();
-    }
-
-    public static Row[] OfDocuments(Response response, int count) =>
-        response.Json<DocumentsReply>().Documents is var puts && puts.Length == count
-            ? [.. puts.Select(put => new Row(put.Status == "rejected" ? put.Status : "ok", put.Id, Error: put.Error, ErrorType: put.Code))]
+    public static (Row[] Rows, CreatedCollectionInfo? Created) Of(Response response, int count) =>
+        response.Json<Report>() is var report && (report.Results ?? report.Documents) is { } rows && rows.Length == count
+            ? (rows, report.CreatedCollection)
             : throw response.Unexpected();
-
-    private sealed record Reply(Row[] Results);
-    private sealed record DocumentsReply(Put[] Documents);
-    private sealed record Put(string Id, string Status, string Error = "", string? Code = null);
-    private sealed record UpsertReply(string Status, string?[]? Ids = null);
 }
 
-/// <summary>One batched write. It collects encoded items, and sends them when a batch is full.</summary>
-internal sealed class BatchWriter(WaggleClient client, string path, string member, string collection, string requestId)
+/// <summary>One batched write. It collects encoded items, and sends a full batch as <c>member</c>, beside <c>members</c>.</summary>
+internal sealed class BatchWriter(WaggleClient client, string path, string member, object members, string requestId)
 {
+    // The node embeds a text within the request's deadline, so a request has at most 256 KiB of them.
+    private const long TextWeight = 32;
+
     private readonly List<string?> _ids = [];
     private readonly List<ItemFailure> _failures = [];
     private readonly List<string> _missing = [];
     private readonly List<Item> _batch = [];
-    private readonly TextBudget _budget = new();
+    private CreatedCollectionInfo? _created;
     private long _batchBytes;
     private int _sent;
 
-    /// <summary>Set for the route of points, whose path names the collection.</summary>
-    public Chunking? Chunking { get; init; }
+    public Func<Call, CancellationToken, Task<Response>> Send { get; init; } = client.SendAsync;
 
     public int MaxBytes { get; init; } = 8 << 20;
 
@@ -63,7 +52,7 @@ internal sealed class BatchWriter(WaggleClient client, string path, string membe
         }
     }
 
-    private BatchResult Result() => new(_ids, [.. _failures.OrderBy(failure => failure.Index)], _missing);
+    private BatchResult Result() => new(_ids, [.. _failures.OrderBy(failure => failure.Index)], _missing) { CreatedCollection = _created };
 
     private async ValueTask AddAsync(object? item, CancellationToken cancellationToken)
     {
@@ -80,13 +69,13 @@ internal sealed class BatchWriter(WaggleClient client, string path, string membe
             _failures.Add(new(index, "VALIDATION_ERROR", error.Message));
             return;
         }
-        if (_batchBytes + json.Length > MaxBytes)
+        var weight = json.Length * (item is Point { Text: not null, Vector: null } ? TextWeight : 1);
+        if (_batchBytes + weight > MaxBytes)
         {
             await FlushAsync(cancellationToken).ConfigureAwait(false);
         }
-        var isText = member == "texts" || (member == "points" && item is Point { Text: not null, Vector: null });
-        _batch.Add(new(index, json, (item as Point)?.Id, isText ? TextBudget.WorkOfText(json) : 0));
-        _batchBytes += json.Length;
+        _batch.Add(new(index, json));
+        _batchBytes += weight;
         if (_batch.Count == client.Options.BatchSize)
         {
             await FlushAsync(cancellationToken).ConfigureAwait(false);
@@ -95,50 +84,26 @@ internal sealed class BatchWriter(WaggleClient client, string path, string membe
 
     private async Task FlushAsync(CancellationToken cancellationToken)
     {
-        while (_batch.Count > 0)
+        if (_batch.Count == 0)
         {
-            var (part, response) = await SendPartAsync($"{requestId}.{_sent++}", cancellationToken).ConfigureAwait(false);
-            Account(part, member switch
-            {
-                "points" => Row.OfUpsert(response, [.. part.Select(item => item.Id?.ToString())]),
-                "documents" => Row.OfDocuments(response, part.Count),
-                _ => Row.AllOf(response, part.Count),
-            });
-            _batch.RemoveRange(0, part.Count);
+            return;
         }
+        var call = new Call(HttpMethod.Post, path, Body(), $"{requestId}.{_sent++}") { ReportsItems = true };
+        var (rows, created) = Report.Of(await Send(call, cancellationToken).ConfigureAwait(false), _batch.Count);
+        _created ??= created;
+        Account(rows);
+        _batch.Clear();
         _batchBytes = 0;
     }
 
-    /// <summary>Sends the first items, as many as the budget allows.</summary>
-    private async Task<(List<Item>, Response)> SendPartAsync(string partId, CancellationToken cancellationToken)
+    private void Account(Row[] rows)
     {
-        var cuts = _budget.Cuts([.. _batch.Select(item => item.Work)]);
-        for (var tried = 0; ; tried++)
+        foreach (var (row, index) in rows.Zip(_batch.Select(item => item.Index)))
         {
-            var part = _batch.GetRange(0, cuts[tried].Count);
-            var call = new Call(HttpMethod.Post, path, Body(part), partId) { ReportsItems = member != "points" };
-            try
+            var code = row.Code ?? row.ErrorType?.ToUpperInvariant();
+            if (row.Status is not ("error" or "rejected"))
             {
-                var sending = member == "documents" ? client.PutWhenThereIsRoomAsync(collection, call, cancellationToken) : client.SendAsync(call, cancellationToken);
-                var response = await sending.ConfigureAwait(false);
-                _budget.Record(cuts[tried], response.DeadlineShare);
-                return (part, response);
-            }
-            catch (ConflictException) when (tried + 1 < cuts.Length)
-            {
-                // An earlier call with this request id may have cut the batch elsewhere.
-            }
-        }
-    }
-
-    private void Account(List<Item> part, Row[] rows)
-    {
-        foreach (var (row, index) in rows.Zip(part.Select(item => item.Index)))
-        {
-            var code = row.ErrorType?.ToUpperInvariant();
-            if (row.Status == "ok")
-            {
-                _ids[index] = row.Id ?? row.ClientId;
+                _ids[index] = row.Id;
             }
             else if (code == "VECTOR_NOT_FOUND" && member == "ids" && row.Id is not null)
             {
@@ -151,25 +116,24 @@ internal sealed class BatchWriter(WaggleClient client, string path, string membe
         }
     }
 
-    private byte[] Body(List<Item> part)
+    private byte[] Body()
     {
-        var opening = member == "documents" ? new { } : (object?)Chunking ?? new { collection = Wire.Exact(collection) };
         var buffer = new ArrayBufferWriter<byte>();
         using (var writer = new Utf8JsonWriter(buffer))
         {
             writer.WriteStartObject();
-            foreach (var (name, value) in Wire.Merge(opening))
+            foreach (var (name, value) in Wire.Merge(members))
             {
                 writer.WritePropertyName(name);
                 value!.WriteTo(writer);
             }
             writer.WriteStartArray(member);
-            part.ForEach(item => writer.WriteRawValue(item.Json, skipInputValidation: true));
+            _batch.ForEach(item => writer.WriteRawValue(item.Json, skipInputValidation: true));
             writer.WriteEndArray();
             writer.WriteEndObject();
         }
         return buffer.WrittenSpan.ToArray();
     }
 
-    private readonly record struct Item(int Index, byte[] Json, PointId? Id, int Work);
+    private readonly record struct Item(int Index, byte[] Json);
 }

@@ -12,22 +12,12 @@ public sealed record Point(PointId? Id = null, float[]? Vector = null, JsonObjec
     /// <summary>In Unix milliseconds.</summary>
     public long? ExpiresAt { get; init; }
 
-    /// <summary>Only in UpsertPointsAsync. Alone it is chunked and embedded; beside a vector it is stored for keyword search.</summary>
+    /// <summary>Alone it is chunked and embedded; beside a vector it is stored for keyword search.</summary>
     public string? Text { get; init; }
 }
 
 /// <summary>How long texts are split. Sizes are in bytes, and null takes the node's default.</summary>
 public sealed record Chunking(bool? AutoChunk = null, int? ChunkSize = null, int? ChunkOverlap = null);
-
-/// <summary>A text to embed and store. A long one is split into chunks.</summary>
-public sealed record Document(string Text, PointId? Id = null, JsonObject? Metadata = null)
-{
-    /// <summary>In Unix milliseconds.</summary>
-    public long? ExpiresAt { get; init; }
-    public bool? AutoChunk { get; init; }
-    public int? ChunkSize { get; init; }
-    public int? ChunkOverlap { get; init; }
-}
 
 /// <summary>The parts of a point to replace.</summary>
 public sealed record Changes
@@ -40,9 +30,6 @@ public sealed record Changes
 
     /// <summary>Replaces the payload. The text stays, unless it names <c>content</c>.</summary>
     public JsonObject? Payload { get; init; }
-
-    /// <summary>Replaces the payload, but keeps the text.</summary>
-    public JsonObject? Metadata { get; init; }
     public string? Text { get; init; }
     public ulong? IfVersion { get; init; }
 }
@@ -66,6 +53,9 @@ public sealed record StoredPoint : PointData
     public required ulong Version { get; init; }
     public IReadOnlyList<string> ChunkIds { get; init; } = [];
 
+    /// <summary>In Unix milliseconds.</summary>
+    public long? ExpiresAt { get; init; }
+
     /// <summary>How old the data can be, if a replica served the read.</summary>
     public long? StalenessMs { get; init; }
 }
@@ -84,11 +74,17 @@ public sealed record PageOptions
 /// <summary>Any page can be shorter than the limit; only the last has no NextCursor.</summary>
 public sealed record Page(IReadOnlyList<StoredPoint> Points, string? NextCursor, long? StalenessMs);
 
-/// <summary>Index counts from the start of the call's input. The node gives no code for a failed query.</summary>
+/// <summary>Index counts from the start of the call's input.</summary>
 public sealed record ItemFailure(int Index, string? Code, string Message);
 
 /// <summary>What a batched write has done.</summary>
 /// <param name="Ids">An entry for each item, in order: its id, or null if it failed or was not found.</param>
 /// <param name="Failures">The items that failed.</param>
 /// <param name="Missing">The ids to delete that did not exist.</param>
-public sealed record BatchResult(IReadOnlyList<string?> Ids, IReadOnlyList<ItemFailure> Failures, IReadOnlyList<string> Missing);
+public sealed record BatchResult(IReadOnlyList<string?> Ids, IReadOnlyList<ItemFailure> Failures, IReadOnlyList<string> Missing)
+{
+    /// <summary>Set if this call created the collection.</summary>
+    public CreatedCollectionInfo? CreatedCollection { get; init; }
+}
+
+public sealed record CreatedCollectionInfo(string Name, int Dimension, string Metric, string EmbeddingProvider);

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using System.Net.Security;
 
@@ -10,7 +9,6 @@ internal sealed class Transport : IDisposable
     // Otherwise Uri would decode %2E%2E and remove it, together with the segment before it.
     private static readonly UriCreationOptions Verbatim = new() { DangerousDisablePathAndQueryCanonicalization = true };
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan NodeDeadline = TimeSpan.FromSeconds(30);
 
     private readonly string[] _endpoints;
     private readonly HttpMessageInvoker _http;
@@ -42,18 +40,15 @@ internal sealed class Transport : IDisposable
     {
         var endpoint = _current;
         var outcomeUnknown = false;
-        var spent = new Stopwatch();
         for (var retried = 0; ; retried++)
         {
             WaggleException error;
             bool mayHaveRun;
-            spent.Start();
             try
             {
                 var response = await AttemptAsync(_endpoints[endpoint], call, options, cancellationToken).ConfigureAwait(false);
                 if (response.Status < 300 || (call.ReportsItems && response.Status == 422))
                 {
-                    response.DeadlineShare = spent.Elapsed / (options.Timeout < NodeDeadline ? options.Timeout : NodeDeadline);
                     return response;
                 }
                 (error, mayHaveRun) = (WaggleException.Of(response), response.Status is >= 500 and not 501);
@@ -64,7 +59,6 @@ internal sealed class Transport : IDisposable
                 var reason = cause is OperationCanceledException ? "timed out" : cause.GetBaseException().Message;
                 (error, mayHaveRun) = (new TransportException($"No response from {_endpoints[endpoint]}: {reason}", cause), !NeverConnected(cause));
             }
-            spent.Stop();
             // A later refusal says nothing about an earlier attempt.
             outcomeUnknown |= mayHaveRun && call.RequestId is not null;
             (error.OutcomeUnknown, error.RequestId) = (outcomeUnknown, call.RequestId);

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Runtime.CompilerServices;
+using System.Text.Json.Nodes;
 
 namespace Waggle;
 
@@ -21,8 +22,20 @@ public sealed partial class WaggleClient
         string collection, IEnumerable<NewDocument> documents, string? requestId = null, CancellationToken cancellationToken = default)
     {
         var path = $"{Wire.CollectionPath(collection)}/documents";
-        var writer = new BatchWriter(this, path, "documents", collection, Wire.RequestIdOrNew(requestId)) { MaxBytes = MaxDocumentBatchBytes };
+        var writer = new BatchWriter(this, path, "documents", new { }, Wire.RequestIdOrNew(requestId))
+        {
+            MaxBytes = MaxDocumentBatchBytes,
+            Send = (call, token) => PutWhenThereIsRoomAsync(collection, call, token),
+        };
         return writer.WriteAsync(documents, cancellationToken);
+    }
+
+    /// <summary>Merges the metadata into the document's, where null removes a member. Returns the document without its text.</summary>
+    public Task<StoredDocument> PatchDocumentAsync(
+        string collection, PointId id, JsonObject metadata, string? requestId = null, CancellationToken cancellationToken = default)
+    {
+        var call = new Call(HttpMethod.Patch, DocumentPath(collection, id), Wire.Encode(new { metadata }), Wire.RequestIdOrNew(requestId));
+        return ReadAsync<StoredDocument>(call, cancellationToken);
     }
 
     /// <summary>Throws <see cref="NotFoundException"/> if there is none.</summary>
@@ -96,7 +109,7 @@ public sealed partial class WaggleClient
         }
     }
 
-    internal async Task<Response> PutWhenThereIsRoomAsync(string collection, Call call, CancellationToken cancellationToken)
+    private async Task<Response> PutWhenThereIsRoomAsync(string collection, Call call, CancellationToken cancellationToken)
     {
         var (outcomeUnknown, hadRoom) = (false, false);
         try

@@ -71,33 +71,25 @@ public sealed partial class WaggleClient : IDisposable
     public Task DeleteCollectionAsync(string name, string? requestId = null, CancellationToken cancellationToken = default) =>
         SendAsync(new(HttpMethod.Delete, Wire.CollectionPath(name), null, Wire.RequestIdOrNew(requestId)), cancellationToken);
 
-    /// <summary>Writes any number of vectors and texts, and creates a missing collection. A refused batch ends the call.</summary>
+    /// <summary>Writes any number of vectors and texts, and creates a missing collection. Ends with <see cref="BatchException"/> if some failed.</summary>
     public Task<BatchResult> UpsertPointsAsync(
         string collection, IEnumerable<Point> points, Chunking? chunking = null, string? requestId = null, CancellationToken cancellationToken = default)
     {
         var path = $"{Wire.CollectionPath(collection)}/points";
-        var writer = new BatchWriter(this, path, "points", collection, Wire.RequestIdOrNew(requestId)) { Chunking = chunking ?? new() };
-        return writer.WriteAsync(points, cancellationToken);
+        var members = Wire.Merge(chunking ?? new(), ("continue_on_error", true));
+        return new BatchWriter(this, path, "points", members, Wire.RequestIdOrNew(requestId)).WriteAsync(points, cancellationToken);
     }
 
-    /// <summary>Searches by words, by meaning or by both.</summary>
-    public Task<SearchResult> QueryAsync(string collection, QueryOptions options, CancellationToken cancellationToken = default) =>
-        FindAsync(collection, "query", options, cancellationToken);
-
-    /// <summary>Writes any number of points, and creates a missing collection. Ends with <see cref="BatchException"/> if some failed.</summary>
+    /// <summary><see cref="UpsertPointsAsync"/> with the default chunking.</summary>
     public Task<BatchResult> UpsertAsync(
         string collection, IEnumerable<Point> points, string? requestId = null, CancellationToken cancellationToken = default) =>
-        new BatchWriter(this, "/insert_vectors", "vectors", collection, Wire.RequestIdOrNew(requestId)).WriteAsync(points, cancellationToken);
-
-    /// <summary>Like <see cref="UpsertAsync"/>, for texts. A text's id stands for all its chunks.</summary>
-    public Task<BatchResult> UpsertTextsAsync(
-        string collection, IEnumerable<Document> texts, string? requestId = null, CancellationToken cancellationToken = default) =>
-        new BatchWriter(this, "/insert_texts", "texts", collection, Wire.RequestIdOrNew(requestId)).WriteAsync(texts, cancellationToken);
+        UpsertPointsAsync(collection, points, null, requestId, cancellationToken);
 
     /// <summary>Deletes points and texts. Ids that do not exist are no error, and are listed in Missing.</summary>
     public Task<BatchResult> DeleteAsync(
         string collection, IEnumerable<PointId> ids, string? requestId = null, CancellationToken cancellationToken = default) =>
-        new BatchWriter(this, "/batch_delete", "ids", collection, Wire.RequestIdOrNew(requestId)).WriteAsync(ids, cancellationToken);
+        new BatchWriter(this, "/batch_delete", "ids", new { collection = Wire.Exact(collection) }, Wire.RequestIdOrNew(requestId))
+            .WriteAsync(ids, cancellationToken);
 
     /// <summary>Returns the number of deleted points.</summary>
     public async Task<long> DeleteByFilterAsync(
@@ -162,36 +154,28 @@ public sealed partial class WaggleClient : IDisposable
         while (options.Cursor is not null);
     }
 
-    /// <summary>Finds the nearest points.</summary>
-    public Task<SearchResult> SearchAsync(
-        string collection, VectorData vector, SearchOptions? options = null, CancellationToken cancellationToken = default) =>
-        FindAsync(collection, "search", new Query(options ?? new()) { Vector = vector }, cancellationToken);
+    /// <summary>Searches by words, by meaning or by both.</summary>
+    public async Task<SearchResult> QueryAsync(string collection, QueryOptions options, CancellationToken cancellationToken = default)
+    {
+        var response = await SendAsync(Call.Post($"{Wire.CollectionPath(collection)}/query", options), cancellationToken).ConfigureAwait(false);
+        return new(response.Json<SearchReply>().Results, response.StalenessMs);
+    }
 
-    /// <summary>Searches by BM25, or by the text's embedding if the collection has an embedding endpoint.</summary>
-    public Task<SearchResult> SearchTextAsync(
-        string collection, string text, SearchOptions? options = null, CancellationToken cancellationToken = default) =>
-        FindAsync(collection, "search/text", new Query(options ?? new()) { Text = text }, cancellationToken);
-
-    /// <summary>Fuses a dense search with a text or sparse search.</summary>
-    public Task<SearchResult> SearchHybridAsync(string collection, HybridQuery query, CancellationToken cancellationToken = default) =>
-        FindAsync(collection, "hybrid_search", query, cancellationToken);
-
-    /// <summary>Runs any number of queries. Ends with <see cref="BatchException"/> if some failed.</summary>
+    /// <summary>Like <see cref="QueryAsync"/>, for any number. Ends with <see cref="BatchException"/> if some failed.</summary>
     public async Task<IReadOnlyList<SearchResult>> SearchBatchAsync(
-        string collection, IEnumerable<Query> queries, CancellationToken cancellationToken = default)
+        string collection, IEnumerable<QueryOptions> queries, CancellationToken cancellationToken = default)
     {
         var results = new List<SearchResult?>();
         var failures = new List<ItemFailure>();
-        // As objects, the queries are sent with all their properties, so that none is dropped unseen.
-        foreach (var batch in queries.Cast<object>().Chunk(MaxBatchQueries))
+        foreach (var batch in queries.Chunk(MaxBatchQueries))
         {
-            var call = Call.Post("/batch_search", new { collection = Wire.Exact(collection), queries = batch }) with { ReportsItems = true };
+            var call = Call.Post($"{Wire.CollectionPath(collection)}/query/batch", new { queries = batch }) with { ReportsItems = true };
             var response = await SendAsync(call, cancellationToken).ConfigureAwait(false);
-            foreach (var row in Row.AllOf(response, batch.Length))
+            foreach (var row in Report.Of(response, batch.Length).Rows)
             {
                 if (row.Status != "ok")
                 {
-                    failures.Add(new(results.Count, null, row.Error));
+                    failures.Add(new(results.Count, row.Code, row.Error));
                 }
                 results.Add(row.Status == "ok" ? new(row.Results ?? throw response.Unexpected(), response.StalenessMs) : null);
             }
@@ -253,12 +237,6 @@ public sealed partial class WaggleClient : IDisposable
 
     private async Task<T> ReadAsync<T>(Call call, CancellationToken cancellationToken) =>
         (await SendAsync(call, cancellationToken).ConfigureAwait(false)).Json<T>();
-
-    private async Task<SearchResult> FindAsync(string collection, string route, object query, CancellationToken cancellationToken)
-    {
-        var response = await SendAsync(Call.Post($"{Wire.CollectionPath(collection)}/{route}", query), cancellationToken).ConfigureAwait(false);
-        return new(response.Json<SearchReply>().Results, response.StalenessMs);
-    }
 
     private sealed record CollectionsReply(CollectionInfo[] Collections, int Total);
     private sealed record DeletedReply(long Deleted);

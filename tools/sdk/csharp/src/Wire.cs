@@ -33,9 +33,6 @@ public sealed class Response
     public HttpContentHeaders ContentHeaders { get; }
     public ReadOnlyMemory<byte> Body { get; }
 
-    /// <summary>The time of all attempts, without the waits between them, as a share of one attempt's deadline.</summary>
-    internal double DeadlineShare { get; set; }
-
     internal string Beginning => Encoding.UTF8.GetString(Body.Span[..Math.Min(Body.Length, 200)]);
 
     internal long? StalenessMs =>

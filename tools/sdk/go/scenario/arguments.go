@@ -76,44 +76,15 @@ func nativeNumbers(value any) any {
 // The outer fields of these types hide those that encoding/json cannot fill.
 
 type point struct {
-	waggle.NewPoint
+	waggle.Point
 	ID     json.RawMessage `json:"id"`
 	Vector []float64       `json:"vector"`
 }
 
-func (p point) withText() waggle.NewPoint {
-	p.NewPoint.ID = idOf(p.ID)
-	p.NewPoint.Vector = mapped(p.Vector, func(value float64) float32 { return float32(value) })
-	return p.NewPoint
-}
-
 func (p point) native() waggle.Point {
-	n := p.withText()
-	return waggle.Point{ID: n.ID, Vector: n.Vector, Payload: n.Payload, NamedVectors: n.NamedVectors, Sparse: n.Sparse, ExpiresAt: n.ExpiresAt}
-}
-
-type document struct {
-	waggle.Text
-	ID json.RawMessage `json:"id"`
-}
-
-func (d document) native() waggle.Text {
-	d.Text.ID = idOf(d.ID)
-	return d.Text
-}
-
-type query struct {
-	waggle.HybridQuery
-	Vector json.RawMessage `json:"vector"`
-}
-
-func (q query) hybrid() waggle.HybridQuery {
-	q.HybridQuery.Vector = vectorOf(q.Vector)
-	return q.HybridQuery
-}
-
-func (q query) native() waggle.Query {
-	return waggle.Query{Text: q.Text, Vector: vectorOf(q.Vector), SearchOptions: q.SearchOptions}
+	p.Point.ID = idOf(p.ID)
+	p.Point.Vector = mapped(p.Vector, func(value float64) float32 { return float32(value) })
+	return p.Point
 }
 
 type queryOptions struct {
@@ -133,8 +104,7 @@ type arguments struct {
 	ID                       json.RawMessage
 	IDs                      []json.RawMessage
 	Points                   []point
-	Texts                    []document
-	Queries                  []query
+	Queries                  []queryOptions
 	Filter                   waggle.Filter
 	Limit                    int
 	PageSize                 int     `json:"page_size"`

@@ -12,6 +12,7 @@ type documentArguments struct {
 
 	Document    waggle.NewDocument
 	Documents   []waggle.NewDocument
+	Metadata    waggle.Payload
 	Limit       int
 	Wait        float64
 	PageSize    int    `json:"page_size"`
@@ -28,6 +29,8 @@ func runOnDocuments(ctx context.Context, client *waggle.Client, s step, write []
 		return client.PutDocument(ctx, args.Collection, args.Document, write...)
 	case "put_documents":
 		return batchResult(client.PutDocuments(ctx, args.Collection, args.Documents, write...))
+	case "patch_document":
+		return client.PatchDocument(ctx, args.Collection, args.ID, args.Metadata, write...)
 	case "get_document":
 		options := waggle.DocumentOptions{WithoutText: args.WithText != nil && !*args.WithText, Wait: wait}
 		return client.GetDocument(ctx, args.Collection, args.ID, options)

@@ -31,7 +31,7 @@ func orNull(text string) any {
 
 func batchResult(result waggle.BatchResult, err error) (any, error) {
 	failures, missing := append([]waggle.ItemFailure{}, result.Failures...), append([]string{}, result.Missing...)
-	return members{"ids": mapped(result.IDs, orNull), "failures": failures, "missing": missing}, err
+	return members{"ids": mapped(result.IDs, orNull), "failures": failures, "missing": missing, "created_collection": result.CreatedCollection}, err
 }
 
 func request(ctx context.Context, client *waggle.Client, raw json.RawMessage, options []waggle.WriteOption) (any, error) {
@@ -82,21 +82,19 @@ func run(ctx context.Context, client *waggle.Client, s step, args arguments) (an
 	paging := waggle.PageOptions{Cursor: args.Cursor, Limit: args.Limit, Filter: args.Filter, IncludeVectors: args.IncludeVectors}
 	switch s.Op {
 	case "create_collection":
-		return client.CreateCollectionWith(ctx, args.Name, parse[waggle.NewCollection](s.Args), write...)
+		return client.CreateCollection(ctx, args.Name, parse[waggle.CollectionConfig](s.Args), write...)
 	case "get_collection":
-		return client.GetCollectionWithSource(ctx, args.Name)
+		return client.GetCollection(ctx, args.Name)
 	case "list_collections":
 		return client.ListCollections(ctx)
 	case "delete_collection":
 		return nil, client.DeleteCollection(ctx, args.Name, write...)
 	case "upsert_points":
-		return batchResult(client.UpsertPoints(ctx, args.Collection, mapped(args.Points, point.withText), parse[waggle.Chunking](s.Args), write...))
+		return batchResult(client.UpsertPoints(ctx, args.Collection, mapped(args.Points, point.native), parse[waggle.Chunking](s.Args), write...))
 	case "query":
 		return client.Query(ctx, args.Collection, parse[queryOptions](s.Args).native())
 	case "upsert":
 		return batchResult(client.Upsert(ctx, args.Collection, mapped(args.Points, point.native), write...))
-	case "upsert_texts":
-		return batchResult(client.UpsertTexts(ctx, args.Collection, mapped(args.Texts, document.native), write...))
 	case "delete":
 		return batchResult(client.Delete(ctx, args.Collection, mapped(args.IDs, idOf), write...))
 	case "delete_by_filter":
@@ -116,22 +114,14 @@ func run(ctx context.Context, client *waggle.Client, s step, args arguments) (an
 			return true
 		})
 		return points, failure
-	case "search":
-		q := parse[query](s.Args).native()
-		return client.Search(ctx, args.Collection, q.Vector, q.SearchOptions)
-	case "search_text":
-		q := parse[query](s.Args).native()
-		return client.SearchText(ctx, args.Collection, q.Text, q.SearchOptions)
-	case "search_hybrid":
-		return client.SearchHybrid(ctx, args.Collection, parse[query](s.Args).hybrid())
 	case "search_batch":
-		return client.SearchBatch(ctx, args.Collection, mapped(args.Queries, query.native))
+		return client.SearchBatch(ctx, args.Collection, mapped(args.Queries, queryOptions.native))
 	case "cypher":
 		return cypher(ctx, client, s.Args, write)
 	case "usage":
 		return client.Usage(ctx)
 	case "quota":
-		return client.QuotaWithGraph(ctx)
+		return client.Quota(ctx)
 	case "request":
 		return request(ctx, client, s.Args, write)
 	}

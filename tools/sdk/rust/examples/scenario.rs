@@ -5,8 +5,8 @@ use std::{fs, io};
 
 use waggle_client::serde_json::{self, from_value};
 use waggle_client::{
-    BacklogOptions, Client, CypherOptions, DocumentOptions, DocumentPageOptions, Error, Id, NewDocument, NewPoint,
-    Options, PageOptions, Point, Query, Request, Result, Text, Tls, Value, json, path_segment,
+    BacklogOptions, Client, CypherOptions, DocumentOptions, DocumentPageOptions, Error, Id, NewDocument, Options,
+    PageOptions, Point, QueryOptions, Request, Result, Tls, Value, json, path_segment,
 };
 
 /// Converts JSON to the type that the place of the call asks for.
@@ -92,25 +92,20 @@ fn run(connected: &Client, step: &Value) -> Result<Value> {
     let name = args["collection"].as_str().or(args["name"].as_str()).unwrap_or_default();
     let id = || -> Id { native!(args["id"]) };
     let wait = Duration::from_secs_f64(args["wait"].as_f64().unwrap_or_default());
-    let query = || -> Query { native!(args) };
     let write = args["request_id"].as_str().map_or_else(|| Ok(client.write()), |id| client.with_request_id(id))?;
     Ok(match text(&step["op"]) {
-        "create_collection" => json!(write.create_collection_with(name, &native!(args))?),
+        "create_collection" => json!(write.create_collection(name, &native!(args))?),
         "get_collection" => json!(client.get_collection(name)?),
         "list_collections" => json!(client.list_collections()?),
         "delete_collection" => write.delete_collection(name).map(|()| Value::Null)?,
         "upsert_points" => {
-            let points: Vec<NewPoint> = native!(args["points"]);
+            let points: Vec<Point> = native!(args["points"]);
             json!(write.upsert_points(name, points, &native!(args))?)
         }
         "query" => json!(client.query(name, &native!(args))?),
         "upsert" => {
             let points: Vec<Point> = native!(args["points"]);
             json!(write.upsert(name, points)?)
-        }
-        "upsert_texts" => {
-            let texts: Vec<Text> = native!(args["texts"]);
-            json!(write.upsert_texts(name, &texts)?)
         }
         "delete" => {
             let ids: Vec<Id> = native!(args["ids"]);
@@ -124,11 +119,8 @@ fn run(connected: &Client, step: &Value) -> Result<Value> {
             let options = PageOptions { limit: native!(args["page_size"]), ..native!(args) };
             json!(client.scroll(name, options).collect::<Result<Vec<_>>>()?)
         }
-        "search" => json!(client.search(name, query().vector.expect("a search has no vector"), &query().options)?),
-        "search_text" => json!(client.search_text(name, text(&args["query"]), &query().options)?),
-        "search_hybrid" => json!(client.search_hybrid(name, &native!(args))?),
         "search_batch" => {
-            let queries: Vec<Query> = native!(args["queries"]);
+            let queries: Vec<QueryOptions> = native!(args["queries"]);
             json!(client.search_batch(name, &queries)?)
         }
         "put_document" => json!(write.put_document(name, &native!(args["document"]))?),
@@ -136,6 +128,7 @@ fn run(connected: &Client, step: &Value) -> Result<Value> {
             let documents: Vec<NewDocument> = native!(args["documents"]);
             json!(write.put_documents(name, documents)?)
         }
+        "patch_document" => json!(write.patch_document(name, text(&args["id"]), &args["metadata"])?),
         "get_document" => {
             let options = DocumentOptions { without_text: args["with_text"] == false, wait };
             json!(client.get_document(name, text(&args["id"]), &options)?)

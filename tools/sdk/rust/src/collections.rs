@@ -128,14 +128,6 @@ pub struct CollectionConfig {
     pub sharding: Option<Sharding>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub write_consistency_factor: Option<u32>,
-}
-
-/// Every setting of a new collection. `None` takes the node's default.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct NewCollection {
-    #[serde(flatten)]
-    pub config: CollectionConfig,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub replication_factor: Option<u32>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -167,15 +159,20 @@ pub struct Collection {
     pub status: String,
 }
 
+/// A collection that an upsert created.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct CreatedCollection {
+    pub name: String,
+    pub dimension: u32,
+    pub metric: String,
+    pub embedding_provider: String,
+}
+
 impl Client {
     /// Fails with [`crate::ErrorKind::Conflict`] if the name is taken.
     pub fn create_collection(&self, name: &str, config: &CollectionConfig) -> Result<Collection> {
         self.write().create_collection(name, config)
-    }
-
-    /// As [`Client::create_collection`], with every setting.
-    pub fn create_collection_with(&self, name: &str, config: &NewCollection) -> Result<Collection> {
-        self.write().create_collection_with(name, config)
     }
 
     pub fn get_collection(&self, name: &str) -> Result<Collection> {
@@ -207,16 +204,11 @@ impl Client {
 impl Write<'_> {
     /// See [`Client::create_collection`].
     pub fn create_collection(self, name: &str, config: &CollectionConfig) -> Result<Collection> {
-        self.create_collection_with(name, &NewCollection { config: config.clone(), ..NewCollection::default() })
-    }
-
-    /// See [`Client::create_collection_with`].
-    pub fn create_collection_with(self, name: &str, config: &NewCollection) -> Result<Collection> {
         #[derive(Serialize)]
         struct Body<'a> {
             name: &'a str,
             #[serde(flatten)]
-            config: &'a NewCollection,
+            config: &'a CollectionConfig,
         }
         self.send(Call::post("/collections", &Body { name, config })?)?.json()
     }

@@ -123,6 +123,6 @@ impl Connections {
         let (head, body) = self.0.run(request)?.into_parts();
         let body = body.into_with_config().limit(u64::MAX).read_to_vec()?;
         let request_id = call.request_id.clone();
-        Ok(Response { status: head.status.as_u16(), body, headers: head.headers, request_id, deadline_share: 0.0 })
+        Ok(Response { status: head.status.as_u16(), body, headers: head.headers, request_id })
     }
 }

@@ -5,10 +5,10 @@ use std::time::Duration;
 use std::vec;
 
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
+use serde_json::{Value, json};
 use ureq::http::Method;
 
-use crate::batches::{Route, Row};
+use crate::batches::Route;
 use crate::wire::{Call, add_param, collection_path, encode, path_segment};
 use crate::{BatchResult, Client, Result, Write};
 
@@ -117,27 +117,6 @@ pub struct DocumentPage {
     pub next_cursor: Option<String>,
 }
 
-#[derive(Deserialize)]
-struct PutReply {
-    documents: Vec<PutRow>,
-}
-
-#[derive(Deserialize)]
-struct PutRow {
-    id: String,
-    status: String,
-    #[serde(default)]
-    error: String,
-    code: Option<String>,
-}
-
-impl From<PutRow> for Row {
-    fn from(PutRow { id, status, error, code }: PutRow) -> Self {
-        let status = if status == "rejected" { status } else { "ok".to_owned() };
-        Self { status, id: Some(id), error, error_type: code, ..Self::default() }
-    }
-}
-
 fn document_path(collection: &str, id: &str) -> Result<String> {
     collection_path(collection, &format!("/documents/{}", path_segment(id)?))
 }
@@ -155,6 +134,11 @@ impl Client {
         documents: impl IntoIterator<Item: Borrow<NewDocument>>,
     ) -> Result<BatchResult> {
         self.write().put_documents(collection, documents)
+    }
+
+    /// Merges `metadata` into the document's, where null removes a member. Returns the document without its text.
+    pub fn patch_document(&self, collection: &str, id: &str, metadata: &Value) -> Result<StoredDocument> {
+        self.write().patch_document(collection, id, metadata)
     }
 
     /// Fails with [`crate::ErrorKind::NotFound`] if there is none.
@@ -205,18 +189,16 @@ impl Write<'_> {
         documents: impl IntoIterator<Item: Borrow<NewDocument>>,
     ) -> Result<BatchResult> {
         let (client, path) = (self.client, collection_path(collection, "/documents")?);
-        let items = documents.into_iter().map(|document| encode::<NewDocument>(document.borrow()));
-        let route = Route { max_bytes: MAX_BATCH_BYTES, ..Route::PLAIN };
-        self.send_batches(items, route, &|items, indexes, request_id| {
-            let body = [br#"{"documents":["#.as_slice(), items, b"]}"].concat();
-            let call = Call { body, request_id: Some(request_id), ..Call::new(Method::POST, &path) }.reporting_items();
-            let response = client.put_when_there_is_room(collection, &call)?;
-            let PutReply { documents } = response.json()?;
-            if documents.len() != indexes.len() {
-                return Err(response.unexpected());
-            }
-            Ok((documents.into_iter().map(Row::from).collect(), response))
-        })
+        let items = documents.into_iter().map(|document| (encode::<NewDocument>(document.borrow()), 1));
+        let send = &|call| client.put_when_there_is_room(collection, &call);
+        let route = Route { send, path: &path, member: "documents", members: json!({}), max_bytes: MAX_BATCH_BYTES };
+        self.send_batches(items, route)
+    }
+
+    /// See [`Client::patch_document`].
+    pub fn patch_document(self, collection: &str, id: &str, metadata: &Value) -> Result<StoredDocument> {
+        let call = Call::post(document_path(collection, id)?, &json!({"metadata": metadata}))?;
+        self.send(Call { method: Method::PATCH, ..call })?.json()
     }
 
     /// See [`Client::delete_document`].

@@ -14,18 +14,16 @@ mod points;
 mod query;
 mod request;
 mod retry;
-mod search;
-mod text_budget;
 mod upsert;
 mod usage;
 mod values;
 mod wire;
 
 pub use backlog::{Backlog, BacklogOptions, Reembedding};
-pub use batches::{BatchResult, ItemFailure, Point, Text};
+pub use batches::{BatchResult, ItemFailure};
 pub use client::{Client, Write};
 pub use collections::{
-    Collection, CollectionConfig, Datatype, Hnsw, Metric, NewCollection, Quantization, Sharding, TextAnalysis,
+    Collection, CollectionConfig, CreatedCollection, Datatype, Hnsw, Metric, Quantization, Sharding, TextAnalysis,
     Tokenizer, VectorConfig, VectorType,
 };
 pub use connection::Tls;
@@ -37,11 +35,10 @@ pub use documents::{
 pub use error::{Error, ErrorKind, Result};
 pub use options::{Consistency, Options, WriteConcern};
 pub use points::{Changes, Page, PageOptions, Scroll, StoredPoint};
-pub use query::{Mode, QueryOptions, Rerank};
+pub use query::{Hit, Mode, QueryOptions, Rerank, SearchResult};
 pub use request::Request;
-pub use search::{Algorithm, Hit, HybridQuery, Query, SearchOptions, SearchParams, SearchResult};
 pub use serde_json::{self, Value, json};
-pub use upsert::{Chunking, NewPoint};
+pub use upsert::{Chunking, NewPoint, Point};
 pub use usage::{GraphQuota, Limit, Quota, Usage};
 pub use values::{Id, Selection, Sparse, Vector};
 pub use wire::{Response, path_segment};

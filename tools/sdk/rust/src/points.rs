@@ -23,6 +23,8 @@ pub struct StoredPoint {
     pub named_vectors: BTreeMap<String, Vector>,
     pub sparse: Option<Sparse>,
     pub version: u64,
+    /// In Unix milliseconds.
+    pub expires_at: Option<u64>,
     #[serde(default)]
     pub chunk_ids: Vec<String>,
     /// How old the data can be, if a replica served the read.
@@ -43,9 +45,6 @@ pub struct Changes {
     /// Replaces the payload. The text stays, unless it names `content`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub payload: Option<Value>,
-    /// Replaces the payload, but keeps the text.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub metadata: Option<Value>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub text: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]

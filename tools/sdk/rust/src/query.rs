@@ -1,11 +1,16 @@
-//! The one search for texts and vectors.
+//! Searches.
+
+use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::values::finite;
+use crate::batches::report;
+use crate::values::{finite, none_if_empty};
 use crate::wire::{Call, collection_path};
-use crate::{Client, Result, SearchResult, Selection, Sparse, Vector};
+use crate::{Client, Error, ItemFailure, Result, Selection, Sparse, Vector};
+
+const MAX_BATCH_QUERIES: usize = 100;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
@@ -73,10 +78,63 @@ pub struct QueryOptions {
     pub exact: Option<bool>,
 }
 
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Hit {
+    pub id: String,
+    pub score: f32,
+    #[serde(default, deserialize_with = "none_if_empty")]
+    pub vector: Option<Vec<f32>>,
+    #[serde(default)]
+    pub payload: Value,
+    #[serde(default)]
+    pub named_vectors: BTreeMap<String, Vector>,
+    pub distance: Option<f32>,
+    /// The value of the key `group_by`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub group: Option<Value>,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct SearchResult {
+    #[serde(alias = "results")]
+    pub hits: Vec<Hit>,
+    /// How old the data can be, if a replica served the read.
+    pub staleness_ms: Option<u64>,
+}
+
 impl Client {
     /// Searches by words, by meaning or by both.
     pub fn query(&self, collection: &str, options: &QueryOptions) -> Result<SearchResult> {
         let response = self.send(Call::post(collection_path(collection, "/query")?, options)?)?;
         Ok(SearchResult { staleness_ms: response.staleness_ms(), ..response.json()? })
+    }
+
+    /// Like [`Client::query`], for any number. Ends with [`crate::ErrorKind::Batch`] if some failed; see
+    /// [`Error::results`].
+    pub fn search_batch(&self, collection: &str, queries: &[QueryOptions]) -> Result<Vec<SearchResult>> {
+        #[derive(Serialize)]
+        struct Body<'a> {
+            queries: &'a [QueryOptions],
+        }
+        let path = collection_path(collection, "/query/batch")?;
+        let (mut results, mut failures) = (Vec::new(), Vec::new());
+        for batch in queries.chunks(MAX_BATCH_QUERIES) {
+            let response = self.send(Call::post(&path, &Body { queries: batch })?.reporting_items())?;
+            for row in report(&response, batch.len())?.results {
+                if row.status == "ok" {
+                    results.push(Some(SearchResult { hits: row.results, staleness_ms: response.staleness_ms() }));
+                } else {
+                    failures.push(ItemFailure { index: results.len(), code: row.code, message: row.error });
+                    results.push(None);
+                }
+            }
+        }
+        let Some(mut error) = Error::of_items(&failures, results.len()) else {
+            return Ok(results.into_iter().flatten().collect());
+        };
+        error.facts.results = results;
+        Err(error)
     }
 }

@@ -2,7 +2,7 @@
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::thread;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use ureq::http::{HeaderMap, HeaderName, HeaderValue, Uri};
 
@@ -14,7 +14,6 @@ use crate::{Client, Error, ErrorKind, Response, Result};
 const PERMANENT_CODES: [&str; 3] = ["AUTH_RATE_LIMIT", "BACKUP_DISABLED", "HUB_DISABLED"];
 const FIRST_BACKOFF: Duration = Duration::from_millis(100);
 const MAX_BACKOFF: Duration = Duration::from_secs(2);
-const NODE_DEADLINE: Duration = Duration::from_secs(30);
 
 /// The nodes that the user listed. Calls stay with one until it fails.
 #[derive(Debug)]
@@ -60,17 +59,11 @@ impl Client {
         let mut endpoint = current.load(Ordering::Relaxed);
         let mut outcome_unknown = false;
         let mut retried = 0;
-        let mut spent = Duration::ZERO;
         loop {
             let url = &urls[endpoint];
-            let began = Instant::now();
             let outcome = self.connections.attempt(url, &call, &headers, options.timeout);
-            spent += began.elapsed();
-            let deadline_share = spent.div_duration_f64(options.timeout.min(NODE_DEADLINE));
             let (mut error, may_have_run) = match outcome {
-                Ok(response) if call.is_answered_by(response.status) => {
-                    return Ok(Response { deadline_share, ..response });
-                }
+                Ok(response) if call.is_answered_by(response.status) => return Ok(response),
                 Ok(response) => (Error::of_response(&response), response.status >= 500 && response.status != 501),
                 Err(cause @ ureq::Error::Http(_)) => {
                     return Err(Error::argument(format!("the request cannot be sent: {cause}")));

@@ -1,22 +1,26 @@
-//! The one upsert for texts and vectors.
+//! Writes of texts and vectors.
 
 use std::borrow::Borrow;
-use std::cell::RefCell;
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-use ureq::http::Method;
 
-use crate::batches::{Route, Row};
+use crate::batches::{MAX_BATCH_BYTES, Route};
 use crate::values::finite;
-use crate::wire::{Call, collection_path, encode};
+use crate::wire::{collection_path, encode};
 use crate::{BatchResult, Client, Id, Result, Sparse, Vector, Write};
+
+/// The node embeds a text within the request's deadline, so a request has at most 256 KiB of them.
+const TEXT_WEIGHT: usize = 32;
+
+/// Another name of [`Point`].
+pub type NewPoint = Point;
 
 /// A vector, a text or both. Without an id it gets a UUID.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct NewPoint {
+pub struct Point {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub id: Option<Id>,
     #[serde(skip_serializing_if = "Option::is_none", serialize_with = "finite")]
@@ -36,7 +40,7 @@ pub struct NewPoint {
     pub text: Option<String>,
 }
 
-impl NewPoint {
+impl Point {
     pub fn new(id: impl Into<Id>, vector: impl Into<Vec<f32>>) -> Self {
         Self { id: Some(id.into()), vector: Some(vector.into()), ..Self::default() }
     }
@@ -63,18 +67,18 @@ pub struct Chunking {
     pub chunk_overlap: Option<u32>,
 }
 
-#[derive(Deserialize)]
-struct Reply {
-    status: String,
-    ids: Option<Vec<String>>,
-}
-
 impl Client {
-    /// Writes any number of vectors and texts, and creates a missing collection. A refused batch ends the call.
+    /// [`Client::upsert_points`] with the default chunking.
+    pub fn upsert(&self, collection: &str, points: impl IntoIterator<Item: Borrow<Point>>) -> Result<BatchResult> {
+        self.write().upsert(collection, points)
+    }
+
+    /// Writes any number of vectors and texts, and creates a missing collection. Ends with
+    /// [`crate::ErrorKind::Batch`] if some failed.
     pub fn upsert_points(
         &self,
         collection: &str,
-        points: impl IntoIterator<Item: Borrow<NewPoint>>,
+        points: impl IntoIterator<Item: Borrow<Point>>,
         chunking: &Chunking,
     ) -> Result<BatchResult> {
         self.write().upsert_points(collection, points, chunking)
@@ -82,38 +86,27 @@ impl Client {
 }
 
 impl Write<'_> {
+    /// See [`Client::upsert`].
+    pub fn upsert(self, collection: &str, points: impl IntoIterator<Item: Borrow<Point>>) -> Result<BatchResult> {
+        self.upsert_points(collection, points, &Chunking::default())
+    }
+
     /// See [`Client::upsert_points`].
     pub fn upsert_points(
         self,
         collection: &str,
-        points: impl IntoIterator<Item: Borrow<NewPoint>>,
+        points: impl IntoIterator<Item: Borrow<Point>>,
         chunking: &Chunking,
     ) -> Result<BatchResult> {
         let (client, path) = (self.client, collection_path(collection, "/points")?);
-        let options = encode(chunking)?;
-        let closing: &[u8] = if *chunking == Chunking::default() { b"]" } else { b"]," };
-        let (given, are_texts) = (RefCell::new(Vec::new()), RefCell::new(Vec::new()));
         let items = points.into_iter().map(|point| {
-            let point: &NewPoint = point.borrow();
-            let id = json!(point.id);
-            given.borrow_mut().push(id.as_str().map_or_else(|| id.to_string(), str::to_owned));
-            are_texts.borrow_mut().push(point.text.is_some() && point.vector.is_none());
-            encode(point)
+            let point: &Point = point.borrow();
+            (encode(point), if point.text.is_some() && point.vector.is_none() { TEXT_WEIGHT } else { 1 })
         });
-        let is_text = |index: usize| RefCell::borrow(&are_texts)[index];
-        self.send_batches(items, Route { is_text: &is_text, ..Route::PLAIN }, &|items, indexes, request_id| {
-            let body = [br#"{"points":["#.as_slice(), items, closing, &options[1..]].concat();
-            let response =
-                client.send(Call { body, request_id: Some(request_id), ..Call::new(Method::POST, &path) })?;
-            let reply: Reply = response.json()?;
-            // The node does not repeat the ids of vectors that all have one.
-            let ids =
-                reply.ids.unwrap_or_else(|| indexes.iter().map(|&n| RefCell::borrow(&given)[n].clone()).collect());
-            if reply.status != "acknowledged" || ids.len() != indexes.len() {
-                return Err(response.unexpected());
-            }
-            let rows = ids.into_iter().map(|id| Row { status: "ok".to_owned(), id: Some(id), ..Row::default() });
-            Ok((rows.collect(), response))
-        })
+        let mut members = json!(chunking);
+        members["continue_on_error"] = true.into();
+        let send = |call| client.send(call);
+        let route = Route { send: &send, path: &path, member: "points", members, max_bytes: MAX_BATCH_BYTES };
+        self.send_batches(items, route)
     }
 }

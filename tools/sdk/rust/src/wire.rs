@@ -65,8 +65,6 @@ pub struct Response {
     pub body: Vec<u8>,
     pub(crate) headers: HeaderMap,
     pub(crate) request_id: Option<String>,
-    /// The time of all attempts, without the waits between them, as a share of one attempt's deadline.
-    pub(crate) deadline_share: f64,
 }
 
 impl Response {

@@ -1,48 +1,49 @@
 // Cuts a write of any size into requests, and accounts for each item.
-import { BatchError, ConflictError, ProtocolError, WaggleError } from "./errors.js";
-import type { BatchOptions, BatchResult, Chunking, Id, Point } from "./models.js";
-import { TextBudget, workOfText } from "./text-budget.js";
+import { BatchError, ProtocolError, WaggleError } from "./errors.js";
+import type { BatchOptions, BatchResult, CreatedCollection, Id, Point } from "./models.js";
 import type { Call, RawResponse } from "./transport.js";
-import { checkedId, collectionPath, encode, requestIdOrNew, type PointRow } from "./wire.js";
+import { camelCased, checkedId, encode, requestIdOrNew, type PointRow } from "./wire.js";
 
 const BATCH_BYTES_MAX = 8 << 20;
-const MEMBERS = { "/insert_vectors": "vectors", "/insert_texts": "texts", "/batch_delete": "ids" };
+// The node embeds a text within the request's deadline, so a request has at most 256 KiB of them.
+const TEXT_WEIGHT = 32;
 
 export type Items<T> = Iterable<T> | AsyncIterable<T>;
-type Item = Id | { id?: Id };
+type Item = Id | Pick<Point, "id" | "text" | "vector">;
 /** Encoded items by their index. */
 type Batch = Map<number, string>;
 
 interface ItemRow {
   status: string;
   id?: string;
-  client_id?: string;
   error: string;
   error_type?: string;
-  /** Of a rejected document. */
   code?: string;
   results: PointRow[];
 }
 
 interface BatchRoute {
-  send(batch: Batch, requestId: string): Promise<RawResponse>;
-  /** Gives a row for each item. */
-  read(batch: Batch, response: RawResponse): ItemRow[];
-  /** Whether the request embeds the item with this index. */
-  isText?(index: number): boolean;
-  deletes?: boolean;
+  send(call: Call): Promise<RawResponse>;
+  target: string;
+  /** Holds the items in a body, beside `members`. */
+  member: "points" | "ids" | "documents";
+  members?: object;
   bytesMax?: number;
 }
 
-export function itemRows(response: RawResponse, count: number, member = "results"): ItemRow[] {
-  const rows = (response.json() as Record<string, ItemRow[] | undefined> | null)?.[member];
-  if (Array.isArray(rows) && rows.length === count) return rows;
+/** A row for each item, and the collection that the request created. */
+export function report(response: RawResponse, count: number): [ItemRow[], CreatedCollection | undefined] {
+  const body = response.json() as { results?: ItemRow[]; documents?: ItemRow[]; created_collection?: object } | null;
+  const rows = body?.results ?? body?.documents;
+  const created = camelCased(body?.created_collection) as CreatedCollection | undefined;
+  if (Array.isArray(rows) && rows.length === count) return [rows, created];
   const error = new ProtocolError(`The response does not report on each of the ${count} items`);
   throw Object.assign(error, { status: response.status });
 }
 
 /** An item that JSON cannot hold fails alone, as it would on the node. */
-async function* batches(items: Items<Item>, size: number, bytesMax: number, result: BatchResult): AsyncGenerator<Batch> {
+async function* batches(items: Items<Item>, size: number, route: BatchRoute, result: BatchResult): AsyncGenerator<Batch> {
+  const { member, bytesMax = BATCH_BYTES_MAX } = route;
   let batch = new Map<number, string>();
   let bytes = 0;
   for await (const item of items) {
@@ -55,7 +56,8 @@ async function* batches(items: Items<Item>, size: number, bytesMax: number, resu
       result.failures.push({ index, code: "VALIDATION_ERROR", message: (cause as Error).message });
       continue;
     }
-    const length = Buffer.byteLength(encoded);
+    const isText = member === "points" && typeof item === "object" && item.text && !item.vector;
+    const length = Buffer.byteLength(encoded) * (isText ? TEXT_WEIGHT : 1);
     if (batch.size && bytes + length > bytesMax) {
       yield batch;
       [batch, bytes] = [new Map<number, string>(), 0];
@@ -70,87 +72,11 @@ async function* batches(items: Items<Item>, size: number, bytesMax: number, resu
   if (batch.size) yield batch;
 }
 
-export async function writeBatches(
-  send: (call: Call) => Promise<RawResponse>,
-  target: keyof typeof MEMBERS,
-  collection: string,
-  items: Items<Item>,
-  options: BatchOptions,
-): Promise<BatchResult> {
-  return sendBatches(items, options, {
-    deletes: target === "/batch_delete",
-    isText: () => target === "/insert_texts",
-    send(batch, requestId) {
-      const body = `{"collection":${encode(collection)},"${MEMBERS[target]}":[${[...batch.values()].join(",")}]}`;
-      return send({ method: "POST", target, body, requestId, reportsItems: true });
-    },
-    read: (batch, response) => itemRows(response, batch.size),
-  });
-}
-
-export async function writePoints(
-  send: (call: Call) => Promise<RawResponse>,
-  collection: string,
-  points: Items<Point>,
-  { batchSize, requestId, ...chunking }: BatchOptions & Chunking,
-): Promise<BatchResult> {
-  const target = `${collectionPath(collection)}/points`;
-  const opening = encode({ ...chunking, points: [] }).slice(0, -"]}".length);
-  const given: string[] = [];
-  const texts = new Set<number>();
-  async function* noted() {
-    for await (const point of points) {
-      if (point.text && !point.vector) texts.add(given.length);
-      given.push(String(point.id));
-      yield point;
-    }
-  }
-  const route: BatchRoute = {
-    isText: (index) => texts.has(index),
-    send: (batch, batchId) =>
-      send({ method: "POST", target, body: `${opening}${[...batch.values()].join(",")}]}`, requestId: batchId }),
-    read(batch, response) {
-      const reply = response.json() as { status?: string; ids?: string[] } | null;
-      // The node does not repeat the ids of vectors that all have one.
-      const ids = reply?.ids ?? [...batch.keys()].map((index) => given[index]);
-      if (reply?.status !== "acknowledged" || ids.length !== batch.size) {
-        const error = new ProtocolError(`The response does not acknowledge the ${batch.size} points`);
-        throw Object.assign(error, { status: response.status });
-      }
-      return ids.map((id) => ({ status: "ok", id, error: "", results: [] }));
-    },
-  };
-  return sendBatches(noted(), { batchSize, requestId }, route);
-}
-
-/** Sends the first items, as many as the budget allows. */
-async function sendPart(
-  route: BatchRoute,
-  rest: [number, string][],
-  budget: TextBudget,
-  requestId: string,
-): Promise<[Batch, RawResponse]> {
-  const works = rest.map(([index, encoded]) => (route.isText?.(index) ? workOfText(encoded) : 0));
-  let conflict: unknown;
-  for (const cut of budget.cuts(works)) {
-    const part = new Map(rest.slice(0, cut.count));
-    try {
-      const response = await route.send(part, requestId);
-      budget.record(cut, response.deadlineShare);
-      return [part, response];
-    } catch (error) {
-      if (!(error instanceof ConflictError)) throw error;
-      conflict ??= error;
-    }
-  }
-  throw conflict;
-}
-
-function account(part: Batch, rows: ItemRow[], deletes: boolean, result: BatchResult): void {
-  for (const [position, index] of [...part.keys()].entries()) {
+function account(batch: Batch, rows: ItemRow[], deletes: boolean, result: BatchResult): void {
+  for (const [position, index] of [...batch.keys()].entries()) {
     const row = rows[position] as ItemRow;
-    const code = row.error_type?.toUpperCase() ?? null;
-    if (row.status === "ok") result.ids[index] = row.id ?? row.client_id ?? null;
+    const code = row.code ?? row.error_type?.toUpperCase() ?? null;
+    if (row.status !== "error" && row.status !== "rejected") result.ids[index] = row.id ?? null;
     else if (code === "VECTOR_NOT_FOUND" && deletes && row.id) result.missing.push(row.id);
     else result.failures.push({ index, code, message: row.error });
   }
@@ -164,17 +90,16 @@ export async function sendBatches(
   if (!(batchSize >= 1)) throw new TypeError("batchSize must be at least 1");
   if (typeof items === "string") throw new TypeError("ids must be a list of ids, not one id");
   const callId = requestIdOrNew(requestId);
-  const result: BatchResult = { ids: [], failures: [], missing: [] };
-  const budget = new TextBudget();
+  const result: BatchResult = { ids: [], failures: [], missing: [], createdCollection: null };
+  const opening = encode({ ...route.members, [route.member]: [] }).slice(0, -"]}".length);
   let number = 0;
   try {
-    for await (const batch of batches(items, batchSize, route.bytesMax ?? BATCH_BYTES_MAX, result)) {
-      const rest = [...batch];
-      while (rest.length) {
-        const [part, response] = await sendPart(route, rest, budget, `${callId}.${number++}`);
-        account(part, route.read(part, response), route.deletes ?? false, result);
-        rest.splice(0, part.size);
-      }
+    for await (const batch of batches(items, batchSize, route, result)) {
+      const call = { method: "POST", target: route.target, body: `${opening}${[...batch.values()].join(",")}]}` };
+      const response = await route.send({ ...call, requestId: `${callId}.${number++}`, reportsItems: true });
+      const [rows, created] = report(response, batch.size);
+      result.createdCollection ??= created ?? null;
+      account(batch, rows, route.member === "ids", result);
     }
     result.failures.sort((a, b) => a.index - b.index);
     if (result.failures.length) throw new BatchError(result.failures, result.ids.length);

@@ -1,4 +1,4 @@
-import { itemRows, writeBatches, writePoints, type Items } from "./batches.js";
+import { report, sendBatches, type Items } from "./batches.js";
 import { cypherCall, readCypherResult } from "./cypher.js";
 import type * as documents from "./document-models.js";
 import { Documents } from "./documents.js";
@@ -9,10 +9,6 @@ import { checkOptions, Endpoints, send, type Call, type RawResponse } from "./tr
 import * as wire from "./wire.js";
 
 const BATCH_QUERIES_MAX = 100;
-
-function queryBody(query: models.HybridQuery): object {
-  return { ...query, compact: true, includeVectors: query.includeVectors ?? false };
-}
 
 /** A client of one node, or of several nodes of one cluster. */
 export class Client {
@@ -56,36 +52,26 @@ export class Client {
     await this.#send({ method: "DELETE", target: wire.collectionPath(name), requestId });
   }
 
-  /** Writes any number of vectors and texts, and creates a missing collection. A refused batch ends the call. */
-  upsertPoints(
+  /** Writes any number of vectors and texts, and creates a missing collection. Throws BatchError if some failed. */
+  async upsertPoints(
     collection: string,
     points: Items<models.Point>,
-    options: models.BatchOptions & models.Chunking = {},
+    { batchSize, requestId, ...chunking }: models.BatchOptions & models.Chunking = {},
   ): Promise<models.BatchResult> {
-    return writePoints(this.#send, collection, points, options);
+    const [target, members] = [`${wire.collectionPath(collection)}/points`, { ...chunking, continueOnError: true }];
+    return sendBatches(points, { batchSize, requestId }, { send: this.#send, target, member: "points", members });
+  }
+
+  /** Another name of `upsertPoints`. */
+  upsert(...parameters: Parameters<Client["upsertPoints"]>): Promise<models.BatchResult> {
+    return this.upsertPoints(...parameters);
   }
 
   /** Searches by words, by meaning or by both. */
-  query(collection: string, options: models.QueryOptions): Promise<models.SearchResult> {
-    return this.#find(collection, "query", options);
-  }
-
-  /** Writes any number of points, and creates a missing collection. Throws BatchError at the end if some failed. */
-  upsert(
-    collection: string,
-    points: Items<models.Point>,
-    options: models.BatchOptions = {},
-  ): Promise<models.BatchResult> {
-    return writeBatches(this.#send, "/insert_vectors", collection, points, options);
-  }
-
-  /** Like `upsert`, for texts. A text's id stands for all its chunks. */
-  upsertTexts(
-    collection: string,
-    texts: Items<models.Text>,
-    options: models.BatchOptions = {},
-  ): Promise<models.BatchResult> {
-    return writeBatches(this.#send, "/insert_texts", collection, texts, options);
+  async query(collection: string, options: models.QueryOptions): Promise<models.SearchResult> {
+    const response = await this.#read(`${wire.collectionPath(collection)}/query`, options);
+    const { results } = response.json() as { results: wire.PointRow[] };
+    return { hits: results.map(wire.readHit), stalenessMs: response.stalenessMs };
   }
 
   /** Reads a point or a whole text. Throws NotFoundError if there is none. */
@@ -102,7 +88,7 @@ export class Client {
 
   /** Deletes points and texts. Ids that do not exist are no error, and are listed in `missing`. */
   delete(collection: string, ids: Items<models.Id>, options: models.BatchOptions = {}): Promise<models.BatchResult> {
-    return writeBatches(this.#send, "/batch_delete", collection, ids, options);
+    return sendBatches(ids, options, { send: this.#send, target: "/batch_delete", member: "ids", members: { collection } });
   }
 
   /** Returns the number of deleted points. */
@@ -140,36 +126,18 @@ export class Client {
     }
   }
 
-  /** Finds the nearest points by the default vector, or by the named vector `using`. */
-  search(
-    collection: string,
-    vector: models.Vector,
-    options: models.VectorSearchOptions = {},
-  ): Promise<models.SearchResult> {
-    return this.#search(collection, "search", { ...options, vector });
-  }
-
-  /** Searches by BM25, or by the query's embedding if the collection has an embedding endpoint. */
-  searchText(collection: string, query: string, options: models.SearchOptions = {}): Promise<models.SearchResult> {
-    return this.#search(collection, "search/text", { ...options, query });
-  }
-
-  /** Fuses a dense search with a text or sparse search. */
-  searchHybrid(collection: string, query: models.HybridQuery): Promise<models.SearchResult> {
-    return this.#search(collection, "hybrid_search", query);
-  }
-
-  /** Runs any number of queries. Throws BatchError at the end if some failed. */
-  async searchBatch(collection: string, queries: readonly models.Query[]): Promise<models.SearchResult[]> {
+  /** Like `query`, for any number. Throws BatchError at the end if some failed. */
+  async searchBatch(collection: string, queries: readonly models.QueryOptions[]): Promise<models.SearchResult[]> {
+    const target = `${wire.collectionPath(collection)}/query/batch`;
     const results: (models.SearchResult | null)[] = [];
     const failures: models.ItemFailure[] = [];
     for (let start = 0; start < queries.length; start += BATCH_QUERIES_MAX) {
-      const batch = queries.slice(start, start + BATCH_QUERIES_MAX).map(queryBody);
-      const body = wire.encode({ collection, queries: batch });
-      const response = await this.#send({ method: "POST", target: "/batch_search", body, reportsItems: true });
-      for (const row of itemRows(response, batch.length)) {
+      const batch = queries.slice(start, start + BATCH_QUERIES_MAX);
+      const body = wire.encode({ queries: batch });
+      const response = await this.#send({ method: "POST", target, body, reportsItems: true });
+      for (const row of report(response, batch.length)[0]) {
         const ok = row.status === "ok";
-        if (!ok) failures.push({ index: results.length, code: null, message: row.error });
+        if (!ok) failures.push({ index: results.length, code: row.code ?? null, message: row.error });
         results.push(ok ? { hits: row.results.map(wire.readHit), stalenessMs: response.stalenessMs } : null);
       }
     }
@@ -193,6 +161,16 @@ export class Client {
     options: models.BatchOptions = {},
   ): Promise<models.BatchResult> {
     return this.#documents(collection).putAll(items, options);
+  }
+
+  /** Merges `metadata` into the document's, where null removes a member. Returns the document without its text. */
+  async patchDocument(
+    collection: string,
+    id: string,
+    metadata: models.Payload,
+    options: models.WriteOptions = {},
+  ): Promise<documents.StoredDocument> {
+    return this.#documents(collection).patch(id, metadata, options);
   }
 
   /** Throws NotFoundError if there is none. */
@@ -303,15 +281,5 @@ export class Client {
     const { requestId, ...body } = members;
     const call = { method: "POST", target, body: wire.encode(body), requestId: wire.requestIdOrNew(requestId) };
     return (await this.#send(call)).json();
-  }
-
-  async #search(collection: string, route: string, query: models.HybridQuery): Promise<models.SearchResult> {
-    return this.#find(collection, route, queryBody(query));
-  }
-
-  async #find(collection: string, route: string, body: object): Promise<models.SearchResult> {
-    const response = await this.#read(`${wire.collectionPath(collection)}/${route}`, body);
-    const { results } = response.json() as { results: wire.PointRow[] };
-    return { hits: results.map(wire.readHit), stalenessMs: response.stalenessMs };
   }
 }

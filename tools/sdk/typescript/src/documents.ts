@@ -1,8 +1,8 @@
 // Documents, which the node embeds in the background, and changing the model of a collection.
-import { itemRows, sendBatches, type Items } from "./batches.js";
+import { sendBatches, type Items } from "./batches.js";
 import type * as models from "./document-models.js";
 import { ProtocolError, RateLimitError, UnavailableError, WaggleError } from "./errors.js";
-import type { BatchOptions, BatchResult, ClientOptions, WriteOptions } from "./models.js";
+import type { BatchOptions, BatchResult, ClientOptions, Payload, WriteOptions } from "./models.js";
 import { DEFAULTS, type Call, type RawResponse } from "./transport.js";
 import { camelCased, collectionPath, encode, pathSegment, requestIdOrNew, withParams } from "./wire.js";
 
@@ -55,16 +55,16 @@ export class Documents {
   putAll(documents: Items<models.NewDocument>, options: BatchOptions): Promise<BatchResult> {
     return sendBatches(documents, options, {
       bytesMax: BATCH_BYTES_MAX,
-      send: (batch, requestId) => {
-        const body = `{"documents":[${[...batch.values()].join(",")}]}`;
-        const target = `${this.#path}/documents`;
-        return this.#putWhenThereIsRoom({ method: "POST", target, body, requestId, reportsItems: true });
-      },
-      read: (batch, response) =>
-        itemRows(response, batch.size, "documents").map((row) =>
-          row.status === "rejected" ? { ...row, error_type: row.code } : { ...row, status: "ok" },
-        ),
+      send: (call) => this.#putWhenThereIsRoom(call),
+      target: `${this.#path}/documents`,
+      member: "documents",
     });
+  }
+
+  async patch(id: string, metadata: Payload, options: WriteOptions): Promise<models.StoredDocument> {
+    const requestId = requestIdOrNew(options.requestId);
+    const call = { method: "PATCH", target: this.#pathOf(id), body: encode({ metadata }), requestId };
+    return read<models.StoredDocument>(await this.send(call), "status");
   }
 
   async get(id: string, { withText = true, waitMs = 0 }: models.DocumentOptions): Promise<models.StoredDocument> {

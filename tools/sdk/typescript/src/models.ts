@@ -58,7 +58,7 @@ export interface Point {
   sparse?: Sparse;
   /** Unix milliseconds. */
   expiresAt?: number;
-  /** Only in `upsertPoints`. Alone it is chunked and embedded; beside a vector it is stored for keyword search. */
+  /** Alone it is chunked and embedded; beside a vector it is stored for keyword search. */
   text?: string;
 }
 
@@ -69,13 +69,6 @@ export interface Chunking {
   chunkOverlap?: number;
 }
 
-export interface Text extends Chunking {
-  id?: Id;
-  text: string;
-  metadata?: Payload;
-  expiresAt?: number;
-}
-
 export interface Changes extends WriteOptions {
   vector?: Dense;
   /** null deletes a vector. */
@@ -83,8 +76,6 @@ export interface Changes extends WriteOptions {
   sparse?: Sparse;
   /** Replaces the payload. The text stays, unless it names `content`. */
   payload?: Payload;
-  /** Replaces the payload, but keeps the text. */
-  metadata?: Payload;
   text?: string;
   ifVersion?: number | bigint;
 }
@@ -110,6 +101,8 @@ export interface Staleness {
 export interface StoredPoint extends PointData, Staleness {
   sparse: StoredSparse | null;
   version: number | bigint;
+  /** Unix milliseconds. */
+  expiresAt: number | null;
   chunkIds: string[];
 }
 
@@ -139,7 +132,6 @@ export interface Page extends Staleness {
 export interface ItemFailure {
   /** Counts from the start of the call's input. */
   index: number;
-  /** The node gives none for a failed query. */
   code: string | null;
   message: string;
 }
@@ -150,7 +142,11 @@ export interface BatchResult {
   failures: ItemFailure[];
   /** The ids to delete that did not exist. */
   missing: string[];
+  /** Set if this call created the collection. */
+  createdCollection: CreatedCollection | null;
 }
+
+export type CreatedCollection = Pick<Collection, "name" | "dimension" | "metric" | "embeddingProvider">;
 
 export interface Rerank {
   provider?: string;
@@ -180,38 +176,6 @@ export interface QueryOptions {
   withVector?: boolean;
   ef?: number;
   exact?: boolean;
-}
-
-export interface SearchOptions extends ListOptions {
-  limit?: number;
-  offset?: number;
-  threshold?: number;
-  params?: { ef?: number; exact?: boolean };
-  includePayload?: boolean;
-  /** Not in a batch. */
-  rerank?: boolean | Rerank;
-  /** Only in `searchText`. */
-  keywordOnly?: boolean;
-}
-
-export interface VectorSearchOptions extends SearchOptions {
-  /** The named vector to search. */
-  using?: string;
-}
-
-/** Has a text in `query`, or a `vector`. */
-export interface Query extends VectorSearchOptions {
-  query?: string;
-  vector?: Vector;
-}
-
-export interface HybridQuery extends Query {
-  querySparse?: Sparse;
-  sparseUsing?: string;
-  algorithm?: "rrf" | "weighted";
-  alpha?: number;
-  denseK?: number;
-  sparseK?: number;
 }
 
 export interface VectorConfig {

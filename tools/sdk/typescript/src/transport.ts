@@ -1,5 +1,4 @@
 // Sends a call to the listed endpoints until it succeeds or must not be repeated.
-import { performance } from "node:perf_hooks";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import * as errors from "./errors.js";
@@ -10,7 +9,6 @@ import type { ClientOptions } from "./models.js";
 const PERMANENT_CODES = new Set<string | null>(["AUTH_RATE_LIMIT", "BACKUP_DISABLED", "HUB_DISABLED"]);
 const BACKOFF_FIRST_MS = 100;
 const BACKOFF_MAX_MS = 2000;
-const NODE_DEADLINE_MS = 30_000;
 const TIMER_MAX_MS = 2 ** 31 - 1;
 const ERRORS_BY_STATUS: Record<number, typeof errors.WaggleError> = {
   401: errors.AuthenticationError,
@@ -43,9 +41,6 @@ export interface Call {
 }
 
 export class RawResponse {
-  /** The time of all attempts, without the waits between them, as a share of one attempt's deadline. */
-  deadlineShare = 0;
-
   constructor(
     readonly status: number,
     /** Names are in lower case. */
@@ -190,16 +185,13 @@ export async function send(call: Call, options: ClientOptions, endpoints: Endpoi
   const init: RequestInit = { method: call.method, body: call.body, headers, redirect: "manual" };
   let endpoint = endpoints.current;
   let outcomeUnknown = false;
-  let spentMs = 0;
   for (let retried = 0; ; retried++) {
     signal?.throwIfAborted();
     const url = endpoints.urls[endpoint] as string;
     let error: errors.WaggleError;
     let mayHaveRun: boolean;
-    const began = performance.now();
     try {
       const response = await attempt(url + call.target, init, timeoutMs, signal);
-      response.deadlineShare = (spentMs + performance.now() - began) / Math.min(timeoutMs, NODE_DEADLINE_MS);
       if (response.status < 300 || (call.reportsItems && response.status === 422)) return response;
       error = errorOf(response);
       mayHaveRun = response.status >= 500 && response.status !== 501;
@@ -209,7 +201,6 @@ export async function send(call: Call, options: ClientOptions, endpoints: Endpoi
       error = new errors.TransportError(`No response from ${url}: ${String(reason)}`, { cause });
       mayHaveRun = !neverConnected(cause);
     }
-    spentMs += performance.now() - began;
     // A later refusal says nothing about an earlier attempt.
     outcomeUnknown ||= mayHaveRun && call.requestId !== undefined;
     error.outcomeUnknown = outcomeUnknown;

@@ -76,6 +76,7 @@ export interface PointRow {
   named_vectors?: PointData["namedVectors"];
   sparse?: StoredSparse;
   version: number | bigint;
+  expires_at?: number;
   chunk_ids?: string[];
   score: number;
   distance?: number;
@@ -96,7 +97,8 @@ function readData(row: PointRow): PointData {
 
 export function readPoint(row: PointRow, stalenessMs: number | null): StoredPoint {
   const sparse = row.sparse ? floats(row.sparse) : null;
-  return { ...readData(row), sparse, version: row.version, chunkIds: row.chunk_ids ?? [], stalenessMs };
+  const { version, expires_at: expiresAt = null, chunk_ids: chunkIds = [] } = row;
+  return { ...readData(row), sparse, version, expiresAt, chunkIds, stalenessMs };
 }
 
 export function readHit(row: PointRow): Hit {

@@ -3,10 +3,9 @@
 import base64
 import json
 import math
-import re
 import uuid
 from collections.abc import Callable, Iterable, Sequence
-from datetime import UTC, datetime, timedelta, timezone, tzinfo
+from datetime import UTC, datetime, timedelta, tzinfo
 from decimal import Decimal
 from itertools import accumulate, pairwise
 from typing import Any, NoReturn
@@ -240,9 +239,8 @@ class Column:
 
     def _zone(self, name: str) -> tzinfo:
         try:
-            if fixed := re.fullmatch(r"([+-])(\d\d):?(\d\d)", name):
-                offset = timedelta(hours=int(fixed[2]), minutes=int(fixed[3]))
-                return timezone(-offset if fixed[1] == "-" else offset)
+            if name[0] in "+-":
+                return datetime.strptime(name, "%z").tzinfo or UTC
             return UTC if name == "UTC" else ZoneInfo(name)
         except (KeyError, ValueError, OSError):
             self.note(f"has the unknown time zone {name!r}; its times are given in UTC")

@@ -15,8 +15,8 @@ from .document_models import (
     StoredDocument,
 )
 from .errors import ProtocolError, RateLimitError, UnavailableError, WaggleError
-from .models import BatchResult
-from .operations import BATCH_SIZE, Batch, Plan, item_rows, send_batches, with_params
+from .models import BatchResult, Payload
+from .operations import BATCH_SIZE, Plan, send_batches, with_params
 from .retry import Settings
 from .wire import Call, Response, collection_path, encode, path_segment, request_id_or_new, without_none
 
@@ -126,19 +126,20 @@ def put_documents(
     request_id: str | None = None,
 ) -> Plan[BatchResult]:
     """Like `put_document`, for any number. Raises BatchError at the end if some were rejected."""
+
+    def post(path: str, body: bytes, batch_id: str) -> Plan[Response]:
+        return _put_when_there_is_room(settings, collection, Call("POST", path, body, batch_id, reports_items=True))
+
     path = f"{collection_path(collection)}/documents"
+    return send_batches(path, {}, "documents", documents, batch_size, request_id, post=post, bytes_max=_BATCH_BYTES_MAX)
 
-    def send(batch: Batch, batch_id: str) -> Plan[Response]:
-        call = Call("POST", path, b'{"documents":[%b]}' % b",".join(batch.values()), batch_id, reports_items=True)
-        return _put_when_there_is_room(settings, collection, call)
 
-    def read(batch: Batch, response: Response) -> list[dict[str, Any]]:
-        return [
-            {**row, "error_type": row.get("code", "")} if row["status"] == "rejected" else {**row, "status": "ok"}
-            for row in item_rows(response, len(batch), "documents")
-        ]
-
-    return send_batches(send, read, "documents", documents, batch_size, request_id, bytes_max=_BATCH_BYTES_MAX)
+def patch_document(
+    collection: str, id: str, metadata: Payload, *, request_id: str | None = None
+) -> Plan[StoredDocument]:
+    """Merges `metadata` into the document's, where None removes a member. Returns the document without its text."""
+    call = Call("PATCH", _document_path(collection, id), encode({"metadata": metadata}), request_id_or_new(request_id))
+    return _read(StoredDocument, (yield call))
 
 
 def get_document(collection: str, id: str, *, with_text: bool = True, wait: float = 0) -> Plan[StoredDocument]:

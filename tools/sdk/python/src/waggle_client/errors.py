@@ -83,7 +83,7 @@ class BatchError(WaggleError):
 
 
 class TableError(WaggleError, ValueError):
-    """A table cannot be read, or its columns are ambiguous. `partial` is set if rows were being written."""
+    """A table cannot be read, or its columns do not fit the arguments. `partial` is set if rows were being written."""
 
 
 def batch_error(failures: list[ItemFailure], count: int) -> BatchError:

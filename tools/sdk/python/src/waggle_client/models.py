@@ -41,7 +41,7 @@ class Point:
     named_vectors: Mapping[str, Vector] | None = None
     sparse: Sparse | None = None
     expires_at: int | None = None
-    #: Only in `upsert_points`. Alone it is chunked and embedded; beside a vector it is stored for keyword search.
+    #: Alone it is chunked and embedded; beside a vector it is stored for keyword search.
     text: str | None = None
 
 
@@ -51,19 +51,6 @@ class Chunking(TypedDict, total=False):
     auto_chunk: bool
     chunk_size: int
     chunk_overlap: int
-
-
-@dataclass
-class Text:
-    """A text to embed and store. A long one is split into chunks."""
-
-    id: Id | None
-    text: str
-    metadata: Payload | None = None
-    expires_at: int | None = None
-    auto_chunk: bool | None = None
-    chunk_size: int | None = None
-    chunk_overlap: int | None = None
 
 
 @dataclass(eq=False)
@@ -76,6 +63,7 @@ class StoredPoint:
     named_vectors: dict[str, StoredVector]
     sparse: Sparse | None
     version: int
+    expires_at: int | None
     chunk_ids: list[str]
     staleness_ms: int | None
 
@@ -111,11 +99,18 @@ class Page:
 
 @dataclass
 class ItemFailure:
-    """`index` counts from the start of the call's input. The node gives no code for a failed query."""
+    """`index` counts from the start of the call's input."""
 
     index: int
     code: str | None
     message: str
+
+
+class CreatedCollection(TypedDict):
+    name: str
+    dimension: int
+    metric: str
+    embedding_provider: str
 
 
 @dataclass
@@ -126,6 +121,8 @@ class BatchResult:
     failures: list[ItemFailure] = field(default_factory=list)
     #: The ids to delete that did not exist.
     missing: list[str] = field(default_factory=list)
+    #: Set if this call created the collection.
+    created_collection: CreatedCollection | None = None
 
 
 class ArrowStream(Protocol):
@@ -139,7 +136,7 @@ TableSource: TypeAlias = ArrowStream | str | PathLike[str]
 
 
 class TableColumns(TypedDict, total=False):
-    """Each names a column. False says that there is none; without a value it is recognised."""
+    """Each names a column. False says that there is none; without a value, one with a default name is taken."""
 
     id_column: str | Literal[False] | None
     #: Also a list of columns with one component each.
@@ -159,8 +156,7 @@ class TableLayout:
     dimension: int | None
     text_column: str | None
     expiry_column: str | None
-    #: All other columns, with their JSON types in the first rows.
-    payload_columns: dict[str, str]
+    payload_columns: list[str]
     #: The one of `payload_columns` whose members are members of the payload.
     merged_column: str | None
 
@@ -275,11 +271,6 @@ class Collection(TypedDict):
     status: Literal["ready", "indexing", "degraded"]
 
 
-class SearchParams(TypedDict, total=False):
-    ef: int
-    exact: bool
-
-
 class Rerank(TypedDict, total=False):
     provider: str
     candidates: int
@@ -311,46 +302,13 @@ class QueryOptions(TypedDict, total=False):
     exact: bool
 
 
-class SearchOptions(TypedDict, total=False):
-    limit: int
-    offset: int
-    filter: Filter
-    threshold: float
-    params: SearchParams
-    #: Not in a batch.
-    rerank: bool | Rerank
-    #: Only in `search_text`.
-    keyword_only: bool
-    #: Off by default, unlike on the node's routes.
-    include_vectors: bool
-    include_payload: bool
-
-
-class Query(SearchOptions, total=False):
-    """Has a text in `query`, or a `vector`."""
-
-    query: str
-    vector: Vector
-    using: str
-
-
-class HybridQuery(Query, total=False):
-    query_sparse: Sparse
-    sparse_using: str
-    algorithm: Literal["rrf", "weighted"]
-    alpha: float
-    dense_k: int
-    sparse_k: int
-
-
 class Changes(TypedDict, total=False):
-    """`payload`, or `metadata`, replaces the payload but keeps the text. None deletes a named vector."""
+    """`payload` replaces the payload but keeps the text. None deletes a named vector."""
 
     vector: Dense
     named_vectors: Mapping[str, Vector | None]
     sparse: Sparse
     payload: Payload
-    metadata: Payload
     text: str
     if_version: int
 

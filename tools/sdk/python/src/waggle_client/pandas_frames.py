@@ -83,4 +83,4 @@ def pandas_table(frame: pd.DataFrame, notify: Notify) -> Table:
             texts = [_texts(column, values.iloc[start:end]) for column, values in zip(columns, series, strict=True)]
             yield objects(names, texts, end - start)
 
-    return Table(names, given_names, batches())
+    return Table(names, batches())

@@ -16,7 +16,6 @@ from .wire import Call, Response
 _PERMANENT_CODES = {"AUTH_RATE_LIMIT", "BACKUP_DISABLED", "HUB_DISABLED"}
 _BACKOFF_FIRST_SECONDS = 0.1
 _BACKOFF_MAX_SECONDS = 2.0
-_NODE_DEADLINE_SECONDS = 30.0
 
 
 class Endpoints:
@@ -89,7 +88,6 @@ class Attempts:
         self._call, self._settings, self._endpoints = call, settings, endpoints
         self._endpoint = endpoints.current
         self._retried = 0
-        self._began, self._waited = time.monotonic(), 0.0
         self._outcome_unknown = False
         self.headers = {
             "content-type": "application/json",
@@ -107,10 +105,6 @@ class Attempts:
     @property
     def url(self) -> str:
         return self._endpoints.urls[self._endpoint] + self._call.target
-
-    @property
-    def deadline_share(self) -> float:
-        return (time.monotonic() - self._began - self._waited) / min(self._settings.timeout, _NODE_DEADLINE_SECONDS)
 
     def after_response(self, response: Response) -> float:
         """Returns the seconds to wait before the next attempt, or raises the response's error."""
@@ -138,6 +132,4 @@ class Attempts:
             raise error
         backoff = min(_BACKOFF_MAX_SECONDS, _BACKOFF_FIRST_SECONDS * 2.0 ** min(self._retried, 10))
         self._retried += 1
-        wait = asked + backoff * random.uniform(0.5, 1)
-        self._waited += wait
-        return wait
+        return asked + backoff * random.uniform(0.5, 1)

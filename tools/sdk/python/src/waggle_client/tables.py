@@ -26,10 +26,9 @@ _MICROSECONDS_AS_NANOSECONDS_MAX = 2**63 // 1000 - 1
 
 @dataclass
 class Table:
-    """`names` are the members of each row. `given_names` are the same before repetitions were numbered."""
+    """`names` are the members of each row."""
 
     names: list[str]
-    given_names: list[str]
     batches: Iterator[list[str]]
 
 
@@ -67,8 +66,7 @@ def _range_index(schema: pa.Schema, count: int | None, notify: Notify) -> tuple[
 
 def _table(schema: pa.Schema, batches: Iterable[pa.RecordBatch], count: int | None, notify: Notify) -> Table:
     index = _range_index(schema, count, notify)
-    given_names = schema.names + ([index[0]] if index else [])
-    names = unique_names(given_names, notify)
+    names = unique_names(schema.names + ([index[0]] if index else []), notify)
     columns = [Column(name, notify) for name in names[: len(schema)]]
     for column, field in zip(columns, schema, strict=True):
         extension = (field.metadata or {}).get(b"ARROW:extension:name")
@@ -87,7 +85,7 @@ def _table(schema: pa.Schema, batches: Iterable[pa.RecordBatch], count: int | No
             done += len(batch)
             yield objects(names, texts, len(batch))
 
-    return Table(names, given_names, rows())
+    return Table(names, rows())
 
 
 def arrow_table(source: object, notify: Notify) -> Table:

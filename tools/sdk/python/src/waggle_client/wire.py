@@ -13,7 +13,7 @@ from numpy.typing import NDArray
 
 from .document_models import NewDocument
 from .errors import ProtocolError
-from .models import Hit, Point, Sparse, StoredPoint, StoredVector, Text
+from .models import Hit, Point, Sparse, StoredPoint, StoredVector
 
 # No collection has these names, and some are routes: DELETE /collections/cleanup deletes every empty collection.
 _RESERVED_NAMES = {"", ".", "..", "aliases", "cleanup", "empty"}
@@ -45,8 +45,6 @@ class Response:
     status: int
     headers: Mapping[str, str]
     content: bytes
-    #: The time of all attempts, without the waits between them, as a share of one attempt's deadline.
-    deadline_share: float = field(default=0.0, compare=False, repr=False)
 
     def json(self) -> Any:
         try:
@@ -88,7 +86,7 @@ def without_none(members: Mapping[str, Any]) -> dict[str, Any]:
 def _plain(value: object) -> Any:
     if isinstance(value, np.ndarray | np.generic):
         return value.tolist()
-    if isinstance(value, Point | Text | Sparse | NewDocument):
+    if isinstance(value, Point | Sparse | NewDocument):
         return without_none(vars(value))
     if isinstance(value, Mapping):
         return dict(value)
@@ -122,6 +120,7 @@ def read_point(row: Mapping[str, Any], staleness_ms: int | None) -> StoredPoint:
         named_vectors=_named_vectors(row),
         sparse=_sparse(row["sparse"]) if "sparse" in row else None,
         version=row["version"],
+        expires_at=row.get("expires_at"),
         chunk_ids=row.get("chunk_ids", []),
         staleness_ms=staleness_ms,
     )

@@ -32,3 +32,15 @@ public sealed record QueryOptions
     public int? Ef { get; init; }
     public bool? Exact { get; init; }
 }
+
+public sealed record Hit : PointData
+{
+    public required double Score { get; init; }
+    public double? Distance { get; init; }
+
+    /// <summary>The value of the key GroupBy.</summary>
+    public JsonNode? Group { get; init; }
+}
+
+/// <summary>StalenessMs is how old the data can be, if a replica served the read.</summary>
+public sealed record SearchResult(IReadOnlyList<Hit> Hits, long? StalenessMs);

@@ -64,7 +64,7 @@ class _Handler(http.server.BaseHTTPRequestHandler):
                 time.sleep(0.01)  # Lets the client read each part by itself; no outcome depends on it.
             self.wfile.write(part)
 
-    do_GET = do_POST = do_DELETE = do_CONNECT = serve
+    do_GET = do_POST = do_PUT = do_PATCH = do_DELETE = do_CONNECT = serve
 
 
 HINTS = b"HTTP/1.1 103 Early Hints\r\nLink: </a>; rel=preload\r\n\r\n"

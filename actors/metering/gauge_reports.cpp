@@ -62,12 +62,9 @@ boost::asio::awaitable<bool> gauge_reports::tell(const tenant_roll::idle& one) {
   if (with_.config.sdk) co_return co_await report_idle_totals(with_, one);
   const auto gone = with_.erased(one.tenant);
   if (gone == erasure::going_on || (gone == erasure::done && one.at.collections == 0)) co_return true;
-  auto reports = make_gauge_reports(with_.identity, one.tenant, one.at, one.held, place_.hour_ms, with_.config.usage_per_collection);
-  for (auto& report : reports) {
-    const auto told = co_await with_.hub.report_usage(one.tenant, std::move(report.body), std::move(report.idempotency_key), report.collection);
-    if (!told) co_return told.error().code == ec::tenant_not_found;
-  }
-  co_return true;
+  auto report = make_gauge_report(with_.identity, one.tenant, one.at, one.held, place_.hour_ms);
+  const auto told = co_await with_.hub.report_usage(one.tenant, std::move(report.body), std::move(report.idempotency_key));
+  co_return told || told.error().code == ec::tenant_not_found;
 }
 
 /// Not written, it is told again from where it was written last.

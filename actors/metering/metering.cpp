@@ -18,28 +18,19 @@ void metering::connect(hub_api& hub, const ledger_identity& identity, const eras
   if (!config.ship_logs_path.empty())
     operations =
         std::make_unique<operation_log>(rt, hub, service_id_of(identity.cluster_id, identity.node_id), with_.metrics);
-  if (!config.create_collection_path.empty() || !config.delete_collection_path.empty())
-    registrar_.emplace(rt, hub, with_.book, with_.metrics);
-  has_registrar_ = registrar_.has_value();
   rounds_.emplace(reporting_services{rt, hub, with_.book, with_.roll, with_.node.time, config, identity, erased},
                   writer, with_.records, with_.metrics);
-}
-
-void metering::take(const std::vector<catalog_change>& changes) {
-  if (has_registrar_) registrar_->take(changes);
 }
 
 result<void> metering::start() {
   writer.start();
   recount_.start();
   if (operations) operations->start();
-  if (registrar_) registrar_->start();
   return rounds_ ? rounds_->start() : result<void>();
 }
 
 void metering::stop() {
   recount_.stop();
-  if (registrar_) registrar_->stop();
   writer.stop();
   if (rounds_) rounds_->stop();
   if (operations) operations->stop();

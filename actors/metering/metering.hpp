@@ -1,6 +1,5 @@
 #pragma once
 // A node's limits, admission, usage and reports. Built, started and stopped on the main thread.
-#include "actors/metering/collection_registrar.hpp"
 #include "actors/metering/growth_adviser.hpp"
 #include "actors/metering/operation_log.hpp"
 #include "actors/metering/usage_recount.hpp"
@@ -24,8 +23,6 @@ class metering {
   explicit metering(const parts& with);
   /// Before `start`, and after the log is replayed.
   void connect(hub_api& hub, const ledger_identity& identity, const erasure_of& erased);
-  /// From the replication groups; any thread.
-  void take(const std::vector<catalog_change>& changes);
   result<void> start();
   /// Writes and reports what is left. Call `ledgers.stop()` once no listener accepts requests.
   void stop();
@@ -41,8 +38,6 @@ class metering {
   const parts with_;
   usage_recount recount_;
   std::optional<usage_rounds> rounds_;
-  std::optional<collection_registrar> registrar_;
-  std::atomic<bool> has_registrar_{false};
 };
 
 }  // namespace waggle

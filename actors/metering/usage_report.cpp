@@ -1,6 +1,6 @@
 #include "actors/metering/usage_report.hpp"
 
-#include <map>
+#include <array>
 
 #include "base/text_out.hpp"
 #include "base/uuid.hpp"
@@ -68,20 +68,6 @@ usage_report report_of(const ledger_identity& ledger, const tenant_id& tenant, c
   return out;
 }
 
-usage_report report_of_collection(const tenant_id& tenant, const reported_collection& c, const std::string& stretch,
-                                  std::uint64_t position) {
-  const auto id = format_uuid(c.uuid);
-  usage_report out;
-  out.position = position;
-  out.collection = c.uuid;
-  out.idempotency_key = key_of(stretch + "/" + id);
-  json_writer w(out.body);
-  w.begin_object().member("collection_id", id).member("user_id", to_string(tenant));
-  w.member("vector_count", c.points).member("storage_bytes", c.bytes);
-  w.member("idempotency_key", out.idempotency_key).end_object();
-  return out;
-}
-
 }  // namespace
 
 std::optional<usage_report> make_report(const ledger_identity& ledger, const tenant_id& tenant,
@@ -92,30 +78,9 @@ std::optional<usage_report> make_report(const ledger_identity& ledger, const ten
   return report_of(ledger, tenant, from, to, held, stretch_of(ledger, tenant, from, to), to.time_ms);
 }
 
-std::vector<usage_report> make_collection_reports(const ledger_identity& ledger, const tenant_id& tenant,
-                                                  const tenant_record& account, const reported_collections& before,
-                                                  const reported_collections& held) {
-  if (!account.reporting) return {};
-  const auto stretch = stretch_of(ledger, tenant, account.reported, *account.reporting);
-  std::map<std::array<std::uint8_t, 16>, reported_collection> now, then;
-  for (const auto& c : before) then[c.uuid] = c, now[c.uuid] = {c.uuid, c.name, 0, 0};
-  for (const auto& c : held) now[c.uuid] = c;
-  std::vector<usage_report> all;
-  for (const auto& [uuid, c] : now) {
-    const auto old = then.find(uuid);
-    if (old != then.end() && old->second.points == c.points && old->second.bytes == c.bytes) continue;
-    all.push_back(report_of_collection(tenant, c, stretch, account.reporting->position));
-  }
-  return all;
-}
-
-std::vector<usage_report> make_gauge_reports(const ledger_identity& ledger, const tenant_id& tenant, const usage_mark& at,
-                                             const reported_collections& held, std::int64_t hour_ms, bool per_collection) {
-  const auto name = stretch_of(ledger, tenant, at, at) + "/" + format_rfc3339(hour_ms);
-  if (!per_collection) return {report_of(ledger, tenant, at, at, held, name, hour_ms)};
-  std::vector<usage_report> all;
-  for (const auto& c : held) all.push_back(report_of_collection(tenant, c, name, at.position));
-  return all;
+usage_report make_gauge_report(const ledger_identity& ledger, const tenant_id& tenant, const usage_mark& at,
+                               const reported_collections& held, std::int64_t hour_ms) {
+  return report_of(ledger, tenant, at, at, held, stretch_of(ledger, tenant, at, at) + "/" + format_rfc3339(hour_ms), hour_ms);
 }
 
 }  // namespace waggle

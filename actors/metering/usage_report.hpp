@@ -1,9 +1,7 @@
 #pragma once
 // One usage report (contract hub.md §6): the same account gives the same bytes and the same key. Pure; any thread.
-#include <array>
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "storage/apply/reported_collection.hpp"
 #include "storage/apply/tenant_record.hpp"
@@ -21,19 +19,13 @@ struct usage_report {
   std::string idempotency_key;
   std::string body;
   std::uint64_t position = 0;  ///< up to which it covers the ledger
-  std::array<std::uint8_t, 16> collection{};  ///< of a per-collection report
 };
 /// Of the report that has begun; none where none has. `held`: by each collection when it began.
 std::optional<usage_report> make_report(const ledger_identity& ledger, const tenant_id& tenant, const tenant_record& account,
                                         const reported_collections& held);
-/// The same for a hub that knows collections only: one of each whose totals have changed since `before`; one that is gone holds
-/// nothing. Of no report that has begun: none.
-std::vector<usage_report> make_collection_reports(const ledger_identity& ledger, const tenant_id& tenant,
-                                                  const tenant_record& account, const reported_collections& before,
-                                                  const reported_collections& held);
 
 /// The totals again, of a tenant that has done nothing since `at`: nothing is added, and its key is that of the hour.
-std::vector<usage_report> make_gauge_reports(const ledger_identity& ledger, const tenant_id& tenant, const usage_mark& at,
-                                             const reported_collections& held, std::int64_t hour_ms, bool per_collection);
+usage_report make_gauge_report(const ledger_identity& ledger, const tenant_id& tenant, const usage_mark& at,
+                               const reported_collections& held, std::int64_t hour_ms);
 
 }  // namespace waggle

@@ -39,17 +39,12 @@ boost::asio::awaitable<sent> report_once(const reporting_services& with, tenant_
   const auto held = co_await with.roll.reported(tenant, account);
   if (!held) co_return sent::failed;
   if (!groups.leads(tenant)) co_return sent::nothing;
-  std::vector<usage_report> reports;
   if (with.config.sdk) {
     const auto taken = co_await report_changed_totals(with, tenant, account, held->now);
     if (!taken) co_return sent::failed;
-  } else if (with.config.usage_per_collection)
-    reports = make_collection_reports(with.identity, tenant, account, held->before, held->now);
-  else
-    reports.push_back(*make_report(with.identity, tenant, account, held->now));
-  for (auto& one : reports) {
-    const auto taken =
-        co_await with.hub.report_usage(tenant, std::move(one.body), std::move(one.idempotency_key), one.collection);
+  } else {
+    auto report = *make_report(with.identity, tenant, account, held->now);
+    const auto taken = co_await with.hub.report_usage(tenant, std::move(report.body), std::move(report.idempotency_key));
     if (!taken) co_return sent::failed;
   }
   const auto position = account.reporting->position;

@@ -1,7 +1,6 @@
 #pragma once
 // What the node's services need from HiveHub. net/hub implements it, with caching, retries and circuit breakers.
 // Any thread; coroutines run on the caller's executor. `trace` is the traceparent of the request that asks.
-#include <array>
 #include <boost/asio/awaitable.hpp>
 #include <functional>
 #include <map>
@@ -17,7 +16,6 @@ namespace waggle {
 
 class hub_api {
  public:
-  using collection_uuid_bytes = std::array<std::uint8_t, 16>;
   template <class T>
   using reply = boost::asio::awaitable<result<T>>;
   virtual ~hub_api() = default;
@@ -32,9 +30,8 @@ class hub_api {
   virtual boost::asio::awaitable<std::optional<growth_opinion>> check_quota(tenant_id user, std::string_view operation,
                                                                             std::uint64_t size, std::string trace) = 0;
   /// Succeeds for a duplicate too. TENANT_NOT_FOUND: an unknown user. After any other failure the report may or may
-  /// not have arrived. `collection`: of a per-collection report.
-  virtual reply<void> report_usage(tenant_id user, std::string body, std::string idempotency_key,
-                                   collection_uuid_bytes collection) = 0;
+  /// not have arrived.
+  virtual reply<void> report_usage(tenant_id user, std::string body, std::string idempotency_key) = 0;
   using dimension_map = std::map<std::string, std::uint32_t>;
   struct totals_source {
     std::function<reply<dimension_map>()> dimensions;  ///< by name; asked only if a collection has to be registered
@@ -43,11 +40,6 @@ class hub_api {
   /// Replaces `report_usage` under hub.protocol: sdk. Makes HiveHub's figures equal these, whatever they were.
   virtual reply<void> report_totals(const hub_totals& totals, const totals_source& source) = 0;
   virtual reply<void> ship_logs(std::string body) = 0;
-  /// HiveHub's id for a new collection, if it gives one. FORBIDDEN: it refuses the collection.
-  virtual reply<std::optional<collection_uuid_bytes>> create_collection(tenant_id user, const std::string& name,
-                                                                        std::uint32_t dimension) = 0;
-  /// Succeeds too if HiveHub does not know the collection, or the call is not configured.
-  virtual reply<void> delete_collection(tenant_id user, collection_uuid_bytes id) = 0;
 
   /// Cache invalidation for HiveHub's events. A key is named by its id, or by the SHA-256 of its text in hex.
   virtual void forget_key(std::string_view key_id, std::string_view sha256_hex) = 0;

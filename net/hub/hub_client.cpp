@@ -9,7 +9,6 @@
 #include "base/log.hpp"
 #include "base/text_out.hpp"
 #include "base/uuid.hpp"
-#include "net/hub/lease_signature.hpp"
 
 namespace waggle {
 namespace {
@@ -33,8 +32,6 @@ constexpr int sdk_quota_wait_ms = 4 * quota_wait_ms;  ///< It takes up to four c
 
 /// How long past its TTL a key that has become invalid is taken for an outdated credential rather than a guess.
 constexpr std::int64_t once_valid_ms = 3'600'000;
-
-bool names_collection(std::string_view path) { return path.find("{collection_id}") != path.npos; }
 
 std::int64_t ms(std::int64_t seconds) { return 1000 * seconds; }
 
@@ -133,13 +130,7 @@ result<std::unique_ptr<hub_client>> hub_client::make(const hub_settings& config,
   if (auto taken = take("get_quota", config.get_quota_path, "GET", made->get_quota_path_); !taken) return taken.error();
   if (auto taken = take("check_quota", config.check_quota_path, "POST", made->check_quota_path_); !taken) return taken.error();
   if (auto taken = take("report_usage", config.report_usage_path, "POST", made->report_usage_path_); !taken) return taken.error();
-  if (names_collection(made->report_usage_path_) && !config.usage_per_collection)
-    log_event(log_level::warn, "hub", "{collection_id} in hub.paths.report_usage is not filled in; set hub.usage.style to per_collection");
   if (auto taken = take("ship_logs", config.ship_logs_path, "POST", made->ship_logs_path_); !taken) return taken.error();
-  if (auto taken = take("create_collection", config.create_collection_path, "POST", made->create_collection_path_); !taken)
-    return taken.error();
-  if (auto taken = take("delete_collection", config.delete_collection_path, "DELETE", made->delete_collection_path_); !taken)
-    return taken.error();
   for (const auto& pattern : config.key_patterns) {
     try {
       made->patterns_.emplace_back(pattern, std::regex::ECMAScript | std::regex::optimize);
@@ -348,9 +339,6 @@ boost::asio::awaitable<result<hub_verdict<hub_quota>>> hub_client::look_up_quota
   hub_line::reader read = [&](const http_client_reply& reply) -> result<void> {
     said = read_quota_answer(reply.status, reply.body);
     if (!said) return said.error();
-    auto valid = verify_lease(config_.entitlement.public_key, user, said->value, reply.body);
-    last_lease_rejected_ = !valid;
-    if (!valid) return valid;
     said->value.said_ms = time_.unix_ms();
     said->value.refresh_ms = said->value.said_ms + cache_ages{ms(config_.quota_ttl_seconds)}.refresh_ms();
     return {};
@@ -383,11 +371,8 @@ boost::asio::awaitable<std::optional<growth_opinion>> hub_client::check_quota(te
   co_return said;
 }
 
-boost::asio::awaitable<result<void>> hub_client::report_usage(tenant_id user, std::string body,
-                                                               std::string idempotency_key, collection_uuid_bytes collection) {
-  const bool at_collection = config_.usage_per_collection && names_collection(report_usage_path_);
-  const auto path = with_user(report_usage_path_, user);
-  auto url = url_of(at_collection ? with_collection(path, collection) : path);
+boost::asio::awaitable<result<void>> hub_client::report_usage(tenant_id user, std::string body, std::string idempotency_key) {
+  auto url = url_of(with_user(report_usage_path_, user));
   if (!url) co_return url.error();
   http_client_request request;
   request.url = std::move(*url);
@@ -402,12 +387,6 @@ boost::asio::awaitable<result<void>> hub_client::report_usage(tenant_id user, st
   };
   auto called = co_await report_line_.call(std::move(request), std::move(read));
   reports_.counter({status}).add();
-  // A deleted collection would hold up the tenant's other reports for ever. These are totals, so a later report makes up for it.
-  if (called && unknown && at_collection) {
-    log_event(log_level::warn, "usage", "HiveHub does not know the collection; its usage report is skipped",
-              {{"tenant", to_string(user)}, {"collection_id", format_uuid(collection)}});
-    co_return called;
-  }
   // Its answer, and about one user only: others' reports go on.
   if (called && unknown) co_return failure(ec::tenant_not_found, "HiveHub does not know the user");
   co_return called;
@@ -429,40 +408,6 @@ boost::asio::awaitable<result<void>> hub_client::ship_logs(std::string body) {
   request.body = std::move(body);
   hub_line::reader read = [](const http_client_reply& reply) { return read_logs_answer(reply.status, reply.body); };
   co_return co_await log_line_.call(std::move(request), std::move(read));
-}
-
-boost::asio::awaitable<result<std::optional<hub_client::collection_uuid_bytes>>> hub_client::create_collection(
-    tenant_id user, const std::string& name, std::uint32_t dimension) {
-  std::optional<collection_uuid_bytes> id;
-  if (create_collection_path_.empty()) co_return id;
-  auto url = url_of(with_user(create_collection_path_, user));
-  if (!url) co_return url.error();
-  http_client_request request;
-  request.url = std::move(*url);
-  request.body = create_collection_request(name, dimension);
-  hub_line::reader read = [&id](const http_client_reply& reply) -> result<void> {
-    id = read_collection_answer(reply.body);
-    return {};
-  };
-  bool refused = false;
-  const auto called = co_await collection_line_.call(std::move(request), std::move(read), std::string(), &refused);
-  if (refused) co_return failure(ec::forbidden);
-  if (!called) co_return called.error();
-  co_return id;
-}
-
-boost::asio::awaitable<result<void>> hub_client::delete_collection(tenant_id user, collection_uuid_bytes id) {
-  if (delete_collection_path_.empty()) co_return result<void>();
-  auto url = url_of(with_collection(with_user(delete_collection_path_, user), id));
-  if (!url) co_return url.error();
-  http_client_request request;
-  request.method = "DELETE";
-  request.url = std::move(*url);
-  hub_line::reader read = [](const http_client_reply&) { return result<void>(); };
-  bool refused = false;
-  const auto called = co_await collection_line_.call(std::move(request), std::move(read), std::string(), &refused);
-  if (refused) co_return failure(ec::forbidden);
-  co_return called;
 }
 
 result<principal_ptr> hub_client::unless_expired(principal_ptr who) const {

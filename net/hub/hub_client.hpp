@@ -45,7 +45,6 @@ class hub_client final : public hub_api {
   }
   /// HiveHub lacks a route that the configured protocol cannot do without.
   bool routes_missing() const { return (config_.sdk ? user_line_ : key_line_).route_missing(); }
-  bool last_lease_rejected() const { return last_lease_rejected_; }
   /// False while calls are held back.
   bool reachable() { return !key_line_.open() && !user_line_.open() && !quota_line_.open() && !check_line_.open(); }
 
@@ -53,11 +52,9 @@ class hub_client final : public hub_api {
   std::optional<hub_quota> known_quota(const tenant_id& user) override;
   boost::asio::awaitable<std::optional<growth_opinion>> check_quota(tenant_id user, std::string_view operation,
                                                                     std::uint64_t size, std::string trace) override;
-  reply<void> report_usage(tenant_id user, std::string body, std::string idempotency_key, collection_uuid_bytes collection) override;
+  reply<void> report_usage(tenant_id user, std::string body, std::string idempotency_key) override;
   reply<void> report_totals(const hub_totals& totals, const totals_source& source) override;
   reply<void> ship_logs(std::string body) override;
-  reply<std::optional<collection_uuid_bytes>> create_collection(tenant_id user, const std::string& name, std::uint32_t dimension) override;
-  reply<void> delete_collection(tenant_id user, collection_uuid_bytes id) override;
   std::uint64_t quota_version() const override { return quota_version_; }
   void forget_key(std::string_view key_id, std::string_view sha256_hex) override;
   void forget_keys_of(const tenant_id& user) override;
@@ -90,7 +87,6 @@ class hub_client final : public hub_api {
   std::string check_quota_path_;   ///< likewise
   std::string report_usage_path_;  ///< "": not told
   std::string ship_logs_path_;     ///< likewise
-  std::string create_collection_path_, delete_collection_path_;  ///< likewise
   std::vector<std::regex> patterns_;
   std::atomic<std::uint64_t> asked_{0};  ///< times that a key or a user was looked up: once a request
   std::atomic<std::uint64_t> quota_version_{0};
@@ -109,7 +105,6 @@ class hub_client final : public hub_api {
   expiring_cache<digest, bool, digest_hash> once_valid_;
   std::mutex announced_lock_;
   expiring_cache<tenant_id, bool> announced_;  ///< what events have said of users lately
-  std::atomic<bool> last_lease_rejected_{false};
 };
 
 }  // namespace waggle

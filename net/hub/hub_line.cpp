@@ -7,7 +7,6 @@
 #include "base/log.hpp"
 #include "net/http/retry_after.hpp"
 #include "net/hub/hub_wire.hpp"
-#include "net/hub/outbound_signature.hpp"
 #include "net/hub/sdk_wire.hpp"
 
 namespace waggle {
@@ -101,7 +100,7 @@ void hub_line::called(bool hub_well) {
   hub_well ? breaker_.succeeded(now_ms()) : breaker_.failed(now_ms());
 }
 
-boost::asio::awaitable<result<void>> hub_line::call(http_client_request request, reader read, std::string trace, bool* refused) {
+boost::asio::awaitable<result<void>> hub_line::call(http_client_request request, reader read, std::string trace) {
   const bool own_key = !request.headers.empty();
   auto headers = config_.sdk ? hub_sdk::headers(config_.service_api_key)
                              : hub_headers(config_.service_api_key, config_.service_name, request.method == "POST" && !own_key);
@@ -124,15 +123,12 @@ boost::asio::awaitable<result<void>> hub_line::call(http_client_request request,
     called(made.hub_well);
     if (made.outcome || !made.worth_repeating) break;
   }
-  if (refused) *refused = !made.outcome && made.hub_well && !made.worth_repeating;
   if (!made.outcome) co_return unavailable(made.outcome.error().log_text);
   co_return result<void>();
 }
 
 boost::asio::awaitable<hub_line::attempt> hub_line::try_once(const http_client_request& request, const reader& read) {
   auto copy = request;
-  for (auto& [name, value] : outbound_signature(config_.signing_secret, request.method, request.url.target, request.body))
-    copy.headers.push_back({std::move(name), std::move(value)});
   ++attempts_;
   const auto began_us = time_.steady_us();
   const auto reply = co_await http_.call(std::move(copy));

@@ -24,9 +24,8 @@ class hub_line {
   /// Under hub.protocol: sdk it also gets the SDK's rejections: 400, 403, 422, and 429 without Retry-After.
   using reader = std::function<result<void>(const http_client_reply&)>;
   /// Tries until HiveHub has spoken, the time is over or the breaker opens: then HUB_UNAVAILABLE with Retry-After. The request may
-  /// bring an Idempotency-Key of its own. `trace`: the traceparent of the request that it is for. `refused`: set when HiveHub has
-  /// answered that it won't, and will say so again.
-  boost::asio::awaitable<result<void>> call(http_client_request request, reader read, std::string trace = {}, bool* refused = nullptr);
+  /// bring an Idempotency-Key of its own. `trace`: the traceparent of the request that it is for.
+  boost::asio::awaitable<result<void>> call(http_client_request request, reader read, std::string trace = {});
   /// A call has ended in a way that nobody foresaw.
   failure broke_down(std::string what);
 

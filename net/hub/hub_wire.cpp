@@ -297,24 +297,6 @@ result<std::string> read_hub_path(std::string_view operation, std::string_view e
   return replaced(std::string(entry.substr(begin.size())), "{service}", service);
 }
 
-std::string create_collection_request(std::string_view name, std::uint32_t dimension) {
-  std::string out;
-  json_writer(out).begin_object().member("collection_name", name).member("name", name).member("dimension", dimension).end_object();
-  return out;
-}
-
-std::optional<std::array<std::uint8_t, 16>> read_collection_answer(std::string_view body) {
-  json_parser parser;
-  const auto root = parser.parse(body);
-  std::array<std::uint8_t, 16> id{};
-  if (!root || !root->is_object() || !parse_uuid(text_of(*root, "collection_id"), id)) return std::nullopt;
-  return id;
-}
-
-std::string with_collection(std::string path, const std::array<std::uint8_t, 16>& id) {
-  return replaced(std::move(path), "{collection_id}", format_uuid(id));
-}
-
 std::string with_user(std::string path, const tenant_id& user) {
   return replaced(std::move(path), "{user_id}", to_string(user));
 }

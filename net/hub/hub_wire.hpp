@@ -13,7 +13,6 @@
 namespace waggle {
 
 /// Messages of the node that `wagglectl doctor` recognises.
-inline constexpr std::string_view hub_lease_rejected = "HiveHub's last quota lease failed verification, so its limits are not in force";
 inline constexpr std::string_view hub_routes_missing = "HiveHub lacks a route that this node calls; check hub.protocol and hub.api_url";
 inline constexpr std::string_view hub_keys_unsupported = "This node cannot validate HiveHub keys; go through the HiveHub gateway, or use a key that Waggle issued";
 
@@ -48,10 +47,6 @@ std::string check_quota_request(const tenant_id& user, std::string_view operatio
 /// None when HiveHub does not know the user: that is no opinion.
 result<std::optional<growth_opinion>> read_check_quota_answer(int status, std::string_view body);
 
-std::string create_collection_request(std::string_view name, std::uint32_t dimension);
-/// HiveHub's id of the collection, new or known already; none where it gives none, or one that is no UUID.
-std::optional<std::array<std::uint8_t, 16>> read_collection_answer(std::string_view body);
-
 /// Who asks, in every request. `may_repeat`: HiveHub shall carry it out once, however often it comes.
 std::vector<std::pair<std::string, std::string>> hub_headers(std::string_view service_key, std::string_view service,
                                                              bool may_repeat);
@@ -61,7 +56,5 @@ result<std::string> read_hub_path(std::string_view operation, std::string_view e
                                   std::string_view service);
 /// With `{user_id}` filled in.
 std::string with_user(std::string path, const tenant_id& user);
-/// With `{collection_id}` filled in.
-std::string with_collection(std::string path, const std::array<std::uint8_t, 16>& id);
 
 }  // namespace waggle

@@ -5,8 +5,8 @@ hub_cores_lib = static_library('waggle_hub_cores',
   include_directories: root_inc,
   dependencies: [auth_dep])
 hub_cores_dep = declare_dependency(link_with: hub_cores_lib, dependencies: [auth_dep])
-hub_deps = [hub_cores_dep, actors_runtime_dep, config_dep, net_http_dep, metrics_dep, audit_chain_dep]
+hub_deps = [hub_cores_dep, actors_runtime_dep, config_dep, net_http_dep, metrics_dep]
 hub_lib = static_library('waggle_hub',
-  custom_target(kwargs: async_unit, output: 'hub.unity.cpp', input: ['hub_client.cpp', 'hub_line.cpp', 'sdk_client.cpp', 'lease_signature.cpp']),
+  custom_target(kwargs: async_unit, output: 'hub.unity.cpp', input: ['hub_client.cpp', 'hub_line.cpp', 'sdk_client.cpp']),
   include_directories: root_inc, dependencies: hub_deps)
 hub_dep = declare_dependency(link_with: hub_lib, dependencies: hub_deps)

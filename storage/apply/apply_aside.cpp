@@ -84,7 +84,6 @@ result<void> state_machine::runner::operator()(const take_place_op& op) {
   tx_.overlay.erase(meta, keys_.aside_record(record.id));
   tx_.overlay.put(meta, keys_.name_record(op.name), tenant_keyspace::be64(record.id.value));
   put_collection(std::move(record));
-  tx_.catalog.back().created = !old;
   if (old) tx_.catalog.back().replaced = *old;
   took_place_ = true;
   return {};

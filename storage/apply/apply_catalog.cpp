@@ -64,7 +64,6 @@ result<void> state_machine::runner::operator()(const create_collection_op& op) {
   tx_.overlay.put(meta, keys_.name_record(op.config.name), tenant_keyspace::be64(id.value));
   const auto uuid = collection_uuid(entry_.owner, op.config.name);
   put_collection({entry_.owner, id, op.config, entry_.time_ms, entry_.time_ms, uuid});
-  tx_.catalog.back().created = true;
   return {};
 }
 
@@ -145,10 +144,8 @@ result<void> state_machine::runner::operator()(const change_vectors_op& op) {
 void state_machine::runner::change_collection(collection_record record) {
   record.updated_ms = entry_.time_ms;
   // The same entry has made it: others hear of one new collection.
-  const bool created = entry_.collection.value == 0;
-  if (created) tx_.catalog.pop_back();
+  if (entry_.collection.value == 0) tx_.catalog.pop_back();
   put_collection(std::move(record));
-  tx_.catalog.back().created = created;
 }
 
 /// The collections that a list of changes is about, as they become. Each is copied and written once, however many changes there are.

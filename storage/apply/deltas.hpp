@@ -26,7 +26,6 @@ struct shard_delta {
 struct catalog_change {
   collection_record record;
   bool dropped = false;
-  bool created = false;
   std::optional<collection_record> replaced = {};  ///< went in the same moment
 };
 

@@ -50,18 +50,6 @@ result<audit_key::pointer> audit_key::load(const std::filesystem::path& file, bo
 result<audit_key::pointer> audit_key::load_private(const std::filesystem::path& file) { return load(file, true); }
 result<audit_key::pointer> audit_key::load_public(const std::filesystem::path& file) { return load(file, false); }
 
-audit_key::pointer audit_key::parse_public(std::string_view text) {
-  handle key;
-  if (const auto raw = base64_decode(text)) {
-    key.reset(EVP_PKEY_new_raw_public_key(EVP_PKEY_ED25519, nullptr, bytes_of(*raw), raw->size()));
-  } else {
-    const std::unique_ptr<BIO, decltype(&BIO_free)> pem(BIO_new_mem_buf(text.data(), static_cast<int>(text.size())), BIO_free);
-    if (pem) key.reset(PEM_read_bio_PUBKEY(pem.get(), nullptr, no_passphrase, nullptr));
-  }
-  if (!key || EVP_PKEY_base_id(key.get()) != EVP_PKEY_ED25519) return nullptr;
-  return pointer(new audit_key(std::move(key)));
-}
-
 std::string audit_key::sign(std::string_view text) const {
   std::array<unsigned char, signature_bytes> signature{};
   auto size = signature.size();

@@ -18,8 +18,6 @@ class audit_key {
   /// PEM, accessible by its owner only. IO_ERROR says what is wrong with the file.
   static result<pointer> load_private(const std::filesystem::path& file);
   static result<pointer> load_public(const std::filesystem::path& file);
-  /// PEM text, or 32 bytes in base64; null for anything else. HiveHub's leases are verified with such a key.
-  static pointer parse_public(std::string_view text);
 
   /// With a private key. base64url.
   std::string sign(std::string_view text) const;

@@ -9,8 +9,6 @@ import pytest
 
 from node import built
 
-HUB = "hub: {enabled: true, api_url: 'http://127.0.0.1:1', service_api_key: key}\n"
-
 
 def write(path, text, encoding="utf-8"):
     path.parent.mkdir(exist_ok=True)
@@ -80,17 +78,6 @@ def test_data_under_a_directory_named_tilde_stays_in_use(check, tmp_path):
     shown = check("data_dir: ~/data")
     assert 'data_dir: "~/data"' in shown
     assert "'./~/data' exists and is used" in shown
-
-
-def test_a_key_without_effect_says_so(check):
-    assert "hub.retry_delay_ms: is accepted, but has no effect" in check("hub.retry_delay_ms: 5")
-
-
-@pytest.mark.parametrize("key", ["hub.sign_outbound"])
-def test_protection_that_is_not_given_is_named(check, key):
-    (warning,) = (line for line in check(f"{HUB}{key}: true").splitlines() if line.startswith("warning:"))
-    assert key in warning
-    assert "NOT" in warning
 
 
 @pytest.mark.parametrize(

@@ -17,9 +17,9 @@ KEYS = {spec["path"]: spec for spec in key_specs()}
 SWITCHES_OFF = {key for key, spec in KEYS.items() if key.endswith(".enabled") and spec.get("fallback") != "true"}
 # Secrets, and keys beside a switch that is off, which promise no protection or work anyway.
 NEED_NO_SWITCH = re.compile(
-    r"""hub\.(api_url|service_\w+|protocol|path_set|paths\.\w+|timeout_seconds|retries|retry_delay_ms|inline_deadline_ms
+    r"""hub\.(api_url|service_\w+|protocol|paths\.\w+|timeout_seconds|retries|inline_deadline_ms
         |usage_report_interval|usage\.\w+|tenant_isolation|allow_\w+|cache\.\w+|connection_pool\.\w+|circuit_breaker\.\w+
-        |sign_outbound|use_check_quota|key_patterns)
+        |use_check_quota|key_patterns)
     |cluster\.(trust|protect_health|node_id|zone|listen|advertise|peers|join_\w+|replication_factor|groups|\w+_(seconds?|ms))
     |\w+\.s3\.\w+|audit\.dir|qdrant\.api_key|metrics\.scrape_token""",
     re.VERBOSE,
@@ -71,7 +71,6 @@ def test_a_protection_needs_its_switch(problems):
         key for key in KEYS if key.startswith(sections) or kind_of(key).startswith("secret") or "rate_limit" in key
     }
     guarded = {key for key in promising - SWITCHES_OFF if not NEED_NO_SWITCH.fullmatch(key)}
-    guarded -= {key for key in guarded if KEYS[key].get("effect") == "refused"}
     assert {"tenancy.encryption.key_file", "auth.root_password", "security.ip.global_blocklist"} < guarded
     said = problems({key: other_value(key) for key in guarded}, "--check-config")
     assert {key for key in guarded if "switch that on" not in said.get(key, "")} == set()
@@ -91,6 +90,13 @@ def test_an_allowlist_that_keeps_nobody_out_is_refused(problems):
 def test_a_misspelt_key_is_refused_with_its_name(problems):
     said = problems({key + "x": other_value(key) for key in KEYS}, "--check-config")
     assert [key for key in KEYS if f"did you mean {key}?" not in said.get(key + "x", "")] == []
+
+
+def test_a_removed_key_is_refused_with_what_to_do(problems):
+    removed = {"hub.path_set": "v1", "hub.usage.style": "per_collection", "hub.entitlement.public_key": "AAAA"}
+    said = problems(removed | {"hub.signing.required": "none"}, "--port", "0")
+    assert [key for key in removed if "remove it, and see the changelog" not in said.get(key, "")] == []
+    assert "service" in said["hub.signing.required"]
 
 
 @pytest.mark.parametrize("value", ["{a: 1}", "[[1]]", "nonsense", "1.5"])

@@ -28,13 +28,7 @@ def offloading(tmp_path):
 
 
 def test_every_service_survives_exceptions(company, offloading):
-    world = company(
-        **offloading,
-        **{
-            "hub.logs.enabled": "true",
-            "hub.paths.create_collection": "POST /api/internal/{service}/user/{user_id}/collections",
-        },
-    )
+    world = company(**offloading, **{"hub.logs.enabled": "true"})
     node = world.node
     groups = {name.removeprefix("throw ") for name in fault_names(node) if name.startswith("throw ")}
     looping = groups - ON_DEMAND

@@ -119,10 +119,3 @@ def test_silence_and_errors_are_ignored(asking, fault):
 def test_it_is_off_unless_asked_for(world):
     world.client("acme").ok("POST", "/collections", {"name": "docs", "dimension": 2})
     assert world.hub.asked("check_quota") == 0
-
-
-def test_the_other_path_set(asking):
-    world = asking(**{"hub.path_set": "v1", "hub.paths.get_quota": None})
-    world.client("acme").ok("POST", "/collections", {"name": "docs", "dimension": 2})
-    assert world.hub.asked("check_quota") == 1
-    assert last_asked(world)["target"] == f"/api/v1/vectorizer/users/{world.users['acme']}/quota/check"

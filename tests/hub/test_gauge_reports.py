@@ -60,19 +60,18 @@ def test_an_idle_tenant_is_reported_each_hour(start_world, isolation):
 
 
 @pytest.mark.full
-def test_gauges_by_collection_and_not_of_the_erased(start_world):
-    world = start_world(**HOURLY, **{"hub.usage.style": "per_collection"})
+def test_no_gauges_of_the_erased(start_world):
+    world = start_world(**HOURLY)
     for who in ("acme", "birch"):
         for name in ("docs", "more"):
             world.client(who).ok("POST", "/collections", {"name": name, "dimension": 2})
             world.client(who).ok("PUT", f"/collections/{name}/points", {"points": [{"id": "a", "vector": [1, 0]}]})
-    until(lambda: len(reports_of(world, "acme")) >= 6, 90, "no hourly reports by collection")
-    assert len({body["collection_id"] for body in reports_of(world, "acme")}) == 2
+    until(lambda: gauges_of(world, "acme"), 90, "no hourly reports")
     assert world.service().post("/hub/tenant/cleanup", {"tenant_id": world.users["acme"], "confirm": True}).status == 200
     until(lambda: sum(b["vector_count"] for b in told_of(world, "acme")["collections"]) == 0, 60, "it still holds something")
     time.sleep(12)
     said, others = len(reports_of(world, "acme")), len(reports_of(world, "birch"))
-    until(lambda: len(reports_of(world, "birch")) >= others + 4, 90, "the other tenant is forgotten")
+    until(lambda: len(reports_of(world, "birch")) >= others + 2, 90, "the other tenant is forgotten")
     assert len(reports_of(world, "acme")) == said
 
 

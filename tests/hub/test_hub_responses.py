@@ -218,23 +218,6 @@ def test_operation_records_that_are_not_accepted_are_sent_again(hub, start):
     assert first in later
 
 
-@pytest.mark.parametrize("answer", [response({}), response({"error": "no such collection"}, 404)], ids=["200", "404"])
-def test_usage_is_reported_at_the_path_of_each_collection(hub, start, answer):
-    world = start({"hub.usage.style": "per_collection", "hub.paths.report_usage": "POST /usage/{collection_id}"})
-    hub.script("/usage/", answer)
-    acme, paths = world.client("acme"), set()
-    for name in ("docs", "more"):
-        acme.ok("POST", "/collections", {"name": name, "dimension": 2})
-        paths.add("/usage/" + acme.ok("GET", f"/collections/{name}")["collection_id"])
-    assert world.node.stop() == 0
-    assert {call.path for call in hub.calls("/usage/")} == paths
-
-
-def test_a_collection_in_the_usage_path_needs_reports_per_collection(start):
-    node = start({"hub.paths.report_usage": "POST /usage/{collection_id}"}).node
-    assert node.logged("set hub.usage.style to per_collection")
-
-
 @pytest.mark.parametrize(
     "pool, connections", [({}, 1), ({"max_idle_per_host": 0}, 2), ({"pool_timeout_seconds": 1}, 2)]
 )

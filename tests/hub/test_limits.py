@@ -123,9 +123,8 @@ def signing_world(start_world):
     return start_world(environment=SIGNING_ENVIRONMENT, **{"hub.signing.accept_v1": "true"})
 
 
-@pytest.mark.parametrize("required", ["none", "service"])
-def test_with_accept_unsigned_another_proof_is_enough(start_world, required):
-    world = start_world(environment=SIGNING_ENVIRONMENT, **{"hub.signing.required": required, "hub.signing.accept_unsigned": "true"})
+def test_with_accept_unsigned_another_proof_is_enough(start_world):
+    world = start_world(environment=SIGNING_ENVIRONMENT, **{"hub.signing.accept_unsigned": "true"})
     assert world.service().get("/health").status == world.client("acme").get("/health").status == 200
     wrongly_signed = signed("GET", "/other", **{"x-hivehub-service": INBOUND_SECRET})
     assert world.node.client().get("/health", headers=wrongly_signed).code == "AUTH_SIGNATURE_INVALID"

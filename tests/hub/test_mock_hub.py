@@ -66,13 +66,12 @@ def test_a_seed_that_makes_no_sense_is_refused(tmp_path):
 
 # ---- keys and users --------------------------------------------------------------------------------------------------
 
-def test_every_operation_but_health_and_login_needs_the_service_key(hub):
+def test_every_operation_but_health_needs_the_service_key(hub):
     client = hub.client()
     for headers in ({}, {"Authorization": "Bearer wrong"}, {"Authorization": SERVICE_KEY}):
         assert client.post("/api/v1/access-keys/validate", {"access_key": ADMIN_KEY}, headers=headers).status == 401
         assert client.get(f"/api/internal/users/{ACME}", headers=headers).status == 401
     assert client.get("/health").json() == {"status": "ok"}
-    assert client.get("/v1/health").status == 200
     head = client.request("HEAD", "/health")
     assert (head.status, head.body) == (200, b"")
     assert client.get("/nowhere").status == 404
@@ -128,7 +127,6 @@ def test_users_are_made_suspended_resumed_and_deleted(hub):
         hub.control("POST", f"/users/{user['id']}/{act}")
         assert hub.validate(key).json()["status"] == status
         assert hub.call("GET", f"/api/internal/users/{user['id']}").json()["status"] == status
-        assert hub.call("GET", f"/api/v1/users/{user['id']}").json()["status"] == status
     assert hub.control("PATCH", f"/users/{user['id']}", {"plan": "pro", "status": "active"})["plan"] == "pro"
     assert hub.validate(key).json()["plan"] == "pro"
     hub.control("DELETE", f"/users/{user['id']}")
@@ -153,23 +151,10 @@ def test_manage_keys_as_an_operator_of_the_hub_does(hub):
     assert hub.call("POST", "/api/v1/access-keys", {"user_id": "nobody"}).status == 404
 
 
-def test_register_and_login(hub):
-    client = hub.client()
-    who = {"email": "dawn@example.com", "password": "a long one"}
-    made = client.post("/api/auth/register", who)
-    assert made.status == 201
-    body = made.json()
-    assert body["user"]["email"] == who["email"] and body["access_token"] == body["tokens"]["access_token"]
-    assert client.post("/api/auth/login", who).json()["user"]["id"] == body["user"]["id"]
-    assert client.post("/api/auth/login", {**who, "password": "other"}).status == 401
-    assert client.post("/api/auth/login", {"email": "acme@example.com", "password": "x"}).status == 401
-    assert client.post("/api/auth/register", who).status == 409
+# ---- quotas, usage, logs ---------------------------------------------------------------------------------------------
 
-
-# ---- quotas, usage, collections, logs --------------------------------------------------------------------------------
-
-@pytest.mark.parametrize("path", ["/api/internal/vectorizer/user/{}/quota", "/api/v1/vectorizer/users/{}/quota"])
-def test_quotas_null_is_unlimited_and_absent_is_absent(hub, path):
+def test_quotas_null_is_unlimited_and_absent_is_absent(hub):
+    path = "/api/internal/vectorizer/user/{}/quota"
     default = hub.call("GET", path.format(BIRCH)).json()["limits"]
     assert default == {"collection_count": 10, "vector_count": 100_000, "storage_bytes": 2 ** 30,
                        "requests_per_minute": 1000, "requests_per_hour": 10_000, "requests_per_day": 100_000,
@@ -194,14 +179,13 @@ def test_check_quota_compares_with_what_was_reported(hub):
         return hub.call("POST", path, {"project_id": ACME, "operation": operation, "estimated_size": size}).json()
 
     assert check("insert", 10) == {"allowed": True, "remaining": 10, "limit": 100}
-    assert check("insert", 11, f"/api/v1/vectorizer/users/{ACME}/quota/check")["allowed"] is False
+    assert check("insert", 11)["allowed"] is False
     assert check("create_collection") == {"allowed": True}
 
 
-@pytest.mark.parametrize("path", ["/api/internal/vectorizer/usage/update", f"/api/v1/vectorizer/users/{ACME}/usage"])
-def test_usage_counts_each_report_once_and_shows_what_is_missing(hub, path):
+def test_usage_counts_each_report_once_and_shows_what_is_missing(hub):
     def post(body):
-        return hub.call("POST", path, body)
+        return hub.call("POST", "/api/internal/vectorizer/usage/update", body)
 
     assert post(report(to=10)).status == 200
     again = post(report(to=10))
@@ -227,32 +211,6 @@ def test_usage_that_makes_no_sense_is_refused_and_not_counted(hub):
     assert hub.call("POST", "/api/internal/vectorizer/usage/update", report(to=5), Idempotency_Key="other").status == 400
     assert send(hub, report(to=5, tenant="nobody")).status == 404
     assert hub.control("GET", "/usage")["tenants"] == []
-
-
-def test_collections_are_those_of_the_usage(hub):
-    send(hub, report(to=7))
-    for path in ("/api/internal/vectorizer/user/{}/collections", "/api/v1/vectorizer/users/{}/collections"):
-        body = hub.call("GET", path.format(ACME)).json()
-        assert body["total_collections"] == 1
-        assert {"collection_id": "col", "collection_name": "docs", "vector_count": 7}.items() <= body["collections"][0].items()
-        assert hub.call("GET", path.format(BIRCH)).json() == {"collections": [], "total_collections": 0}
-    mine = hub.call("GET", f"/api/internal/vectorizer/collection/col/validate?userId={ACME}").json()
-    assert mine["valid"] and mine["user_id"] == ACME and mine["quota"]["limits"]["collection_count"] == 100
-    assert hub.call("GET", f"/api/v1/vectorizer/collections/col/validate?userId={BIRCH}").json()["valid"] is False
-    assert hub.call("GET", f"/api/internal/vectorizer/collection/none/validate?userId={ACME}").status == 404
-
-    created = hub.call("POST", f"/api/internal/vectorizer/user/{ACME}/collections", {"name": "new", "dimension": 3})
-    assert created.status == 201
-    assert hub.call("POST", f"/api/v1/vectorizer/users/{ACME}/collections", {"name": "new"}).status == 409
-    assert hub.call("DELETE", f"/api/internal/vectorizer/collection/{created.json()['collection_id']}").status == 200
-    assert hub.call("DELETE", f"/api/v1/vectorizer/collections/{created.json()['collection_id']}").status == 404
-
-
-def test_reports_of_single_collections(hub):
-    for vectors in (3, 5):
-        send(hub, {"collection_id": "col", "user_id": ACME, "vector_count": vectors, "storage_bytes": 8, "idempotency_key":
-                   f"c{vectors}"})
-    assert hub.control("GET", f"/usage/{ACME}")["present"] == {"collection_count": 1, "storage_bytes": 8, "vector_count": 5}
 
 
 def test_logs_are_kept(hub):
@@ -374,7 +332,6 @@ def test_records_survive_kill_9(make_hub, tmp_path):
     hub.control("POST", f"/users/{BIRCH}/suspend", b"\xff no text")
     assert hub.try_control("POST", "/users", b"\xff").status == 400
     assert hub.try_control("POST", "/keys", {"user_id": ACME, "id": key["id"]}).status == 409  # a key was drawn for it
-    hub.client().post("/api/auth/register", {"email": "e@example.com", "password": "p"})
     send(hub, report(to=10))
     send(hub, report(to=10))
     hub.call("POST", "/api/v1/vectorizer/logs", {"service_id": "v", "logs": [{"operation_id": "1"}]})

@@ -13,7 +13,7 @@ from node import built
 from test_admin import recount
 from test_isolation import (test_one_tenants_answers_do_not_depend_on_another, test_two_tenants_use_one_name,  # noqa: F401
                             test_what_is_anothers_is_what_is_not_there)
-from test_usage_reports import test_reports_by_collection  # noqa: F401
+from test_usage_reports import test_a_report_lists_each_collection  # noqa: F401
 
 APART = {"hub.tenant_isolation": "storage", "tenancy.open_stores_max": "3"}
 TENANTS = 6

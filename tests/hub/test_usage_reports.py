@@ -221,26 +221,23 @@ def test_an_idle_tenant_is_forgotten_and_comes_back_exactly(start_world):
     assert [client.get("/collections").status for _ in range(5)] == [200, 200, 200, 429, 429]
 
 
-def test_reports_by_collection(start_world):
-    world = start_world(**{"hub.usage.style": "per_collection", "hub.path_set": "v1"})
+def test_a_report_lists_each_collection(start_world):
+    world = start_world()
     client = world.client("acme")
     for name in ("docs", "more", "gone"):
         client.ok("POST", "/collections", {"name": name, "dimension": 2})
         client.ok("PUT", f"/collections/{name}/points", {"points": [{"id": "a", "vector": [1, 0]}]})
     report_all(world)
-    first = world.hub.asked("report_usage")
-    assert first == 3
     client = world.client("acme")
     client.ok("POST", "/collections/docs/rename", {"new_name": "renamed"})
     client.ok("PUT", "/collections/renamed/points", {"points": [{"id": "b", "vector": [1, 0]}]})
     client.ok("DELETE", "/collections/gone")
     held = {c["collection_id"]: (c["vectors"], c["storage"]) for c in stats(client)["collections"]}
     report_all(world)
-    assert world.hub.asked("report_usage") == first + 2, "what is as it was is not reported"
     told = {c["collection_id"]: (c["vector_count"], c["storage_bytes"]) for c in told_of(world, "acme")["collections"]}
-    assert {id: held_by for id, held_by in told.items() if held_by != (0, 0)} == held
+    assert told == held
     assert told_of(world, "acme")["present"]["vector_count"] == 3
-    # An erased tenant's collections hold nothing, either.
+    # An erased tenant has none.
     assert world.service().post("/hub/tenant/cleanup", {"tenant_id": world.users["acme"], "confirm": True}).status == 200
     report_all(world)
-    assert {c["vector_count"] for c in told_of(world, "acme")["collections"]} == {0}
+    assert told_of(world, "acme")["collections"] == []

@@ -60,29 +60,20 @@ def test_every_setting_is_used():
     all_of_them = list(settings())
     assert len(all_of_them) > 30, "the reader of settings.hpp has lost its way"
     unused = [f"{section}.{member}" for section, member in all_of_them if not is_used(section, member, sources)]
-    assert not unused, f"keys without effect: {unused}. Use them, or mark them `stored` or `refused` in key_table.cpp"
+    assert not unused, f"keys without effect: {unused}. Use them, or remove them"
 
 
-def test_every_key_in_effect_is_read():
-    """A key that is neither `stored` nor `refused` is named by code outside the table."""
+def test_every_key_is_read():
+    """Each key is named by code outside the table."""
     table = read("subprojects/config/config/key_table.cpp")
     rows = table.split("key_spec{")[1:]
-    keys = [re.match(r'\.path = "([\w.]+)"', row)[1] for row in rows if ".effect" not in row]
+    keys = [re.match(r'\.path = "([\w.]+)"', row)[1] for row in rows]
     assert len(keys) > 30
     readers = "".join(map(read_with_buckets, ("subprojects/config/config/config.cpp", "subprojects/config/config/rules.cpp", "tools/waggled/providers.cpp", "tools/waggled/keeping.cpp", "tools/waggled/main.cpp")))
     unread = [key for key in keys if f'"{key}"' not in readers]
     assert not unread, f"keys that nothing reads: {unread}"
 
 
-# Ignoring one of these changes no data and removes no protection. Any other key must work or be `refused`.
-HARMLESS = {
-    # Tuning hints.
-    "hub.retry_delay_ms", "hub.cache.negative_ttl_seconds",
-    # Addresses of calls that are never made, and the retention of an archive that is not kept.
-    "hub.paths.list_collections", "hub.paths.validate_collection", "hub.paths.ping", "hub.usage.retain_days",
-    # It would admit more callers; without it they get 401.
-    "hub.inbound.client_sans",
-}
 # Their whole effect is to allow or to prevent a start.
 STARTUP_CHECKS = {"auth.require_authentication", "hub.allow_no_isolation", "hub.allow_plain_http", "mcp.multi_tenant", "mcp.require_auth"}
 
@@ -91,13 +82,7 @@ def table_rows():
     return {re.match(r'\.path = "([\w.]+)"', row)[1]: row for row in read("subprojects/config/config/key_table.cpp").split("key_spec{")[1:]}
 
 
-def test_only_harmless_keys_are_ignored():
-    ignored = {key: row for key, row in table_rows().items() if ".effect = stored" in row}
-    assert set(ignored) == HARMLESS
-    assert not [key for key, row in ignored.items() if ".instead" not in row], "the warning must say what the node does instead"
-
-
 def test_validating_a_key_does_not_count_as_using_it():
     readers = "".join(map(read_with_buckets, ("subprojects/config/config/config.cpp", "subprojects/config/config/operator_key.cpp", "tools/wagglectl/unlock.cpp", "tools/waggled/providers.cpp",
                                  "tools/waggled/keeping.cpp", "tools/waggled/main.cpp")))
-    assert {key for key, row in table_rows().items() if ".effect" not in row and f'"{key}"' not in readers} == STARTUP_CHECKS
+    assert {key for key in table_rows() if f'"{key}"' not in readers} == STARTUP_CHECKS

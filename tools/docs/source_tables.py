@@ -127,8 +127,6 @@ def key_type(spec: dict[str, str], source: str) -> str:
 
 
 def key_notes(spec: dict[str, str]) -> str:
-    if spec.get("effect", "now") != "now":
-        return {"stored": "no effect", "refused": "refused"}[spec["effect"]]
     names = code_list([spec.get("alias", ""), *spec.get("env", "").split()])
     return ", ".join(filter(None, ["reloadable" if spec.get("reload") == "true" else "", names]))
 

@@ -39,11 +39,6 @@ user& hub_state::find_user(const std::string& id) {
   return found->second;
 }
 
-user* hub_state::find_user_by_email(const std::string& email) {
-  const auto found = std::ranges::find_if(users_, [&](const auto& item) { return item.second.email == email; });
-  return found == users_.end() ? nullptr : &found->second;
-}
-
 void hub_state::set_status(user& who, const std::string& status) {
   static constexpr std::array known = {"active", "suspended", "inactive", "deleted"};
   if (std::ranges::find(known, status) == known.end())

@@ -14,7 +14,7 @@ using unix_ms = std::int64_t;
 using limit_map = std::map<std::string, std::optional<std::int64_t>>;
 
 struct user {
-  std::string id, name, email, password;
+  std::string id, name, email;
   std::string plan = "free";
   std::string status = "active";  ///< active, suspended, inactive, deleted
   unix_ms created_at = 0;
@@ -48,7 +48,6 @@ class hub_state {
   /// An empty id is drawn. 409 when there is one with that id.
   user& add_user(user fresh);
   user& find_user(const std::string& id);  ///< 404
-  user* find_user_by_email(const std::string& email);
   void set_status(user& who, const std::string& status);  ///< 400 when there is no such status
 
   /// An empty secret or id is drawn. 404 when there is no such user, 409 when the secret or the id is taken.

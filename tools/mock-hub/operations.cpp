@@ -70,9 +70,7 @@ std::string limit_of_operation(const std::string& operation) {
 
 answer check_quota(const context& c) {
   const auto body = parse_object(c.call.body);
-  const auto user_id = c.parameters.find("user_id");
-  const auto& who =
-      c.records.state.find_user(user_id != c.parameters.end() ? user_id->second : required_text(body, "project_id"));
+  const auto& who = c.records.state.find_user(required_text(body, "project_id"));
   const auto name = limit_of_operation(required_text(body, "operation"));
   const auto limit = who.limits.find(name);
   if (limit == who.limits.end() || !limit->second || *limit->second < 0) return ok({{"allowed", true}});
@@ -80,49 +78,6 @@ answer check_quota(const context& c) {
   return ok({{"allowed", number_or(body, "estimated_size", 1) <= remaining},
              {"remaining", remaining},
              {"limit", *limit->second}});
-}
-
-answer list_collections(const context& c) {
-  auto list = collections_body(c.records.usage.of(c.records.state.find_user(c.parameters.at("user_id")).id));
-  const auto total = list.size();
-  return ok({{"collections", std::move(list)}, {"total_collections", total}});
-}
-
-answer create_collection(const context& c) {
-  const auto body = parse_object(c.call.body);
-  collection_usage fresh;
-  fresh.name = find_text(body, "collection_name").value_or(text_or(body, "name", ""));
-  if (fresh.name.empty()) throw refusal(400, "collection_name is missing");
-  fresh.dimension = number_or(body, "dimension", 0);
-  fresh.created_at = c.now;
-  auto& known = c.records.usage.of(c.records.state.find_user(c.parameters.at("user_id")).id).collections;
-  for (const auto& [id, collection] : known)
-    if (collection.name == fresh.name)
-      return ok({{"error", "there is a collection " + fresh.name}, {"collection_id", id}}, 409);
-  const auto id = c.records.state.draw_uuid();
-  known[id] = fresh;
-  return ok({{"collection_id", id}}, 201);
-}
-
-std::string owner_of_collection(const context& c) {
-  const auto owner = c.records.usage.owner_of(c.parameters.at("collection_id"));
-  if (!owner) throw refusal(404, "there is no such collection");
-  return *owner;
-}
-
-answer validate_collection(const context& c) {
-  const auto owner = owner_of_collection(c);
-  const auto asked = c.call.query.find("userId");
-  if (asked == c.call.query.end()) throw refusal(400, "userId is missing");
-  if (asked->second != owner) return ok({{"valid", false}, {"user_id", asked->second}});
-  auto body = quota_body(c.records.state.find_user(owner), c.records.usage.of(owner).gauges);
-  if (auto* inner = body.if_contains("quota")) body = json::object(inner->as_object());
-  return ok({{"valid", true}, {"user_id", owner}, {"quota", std::move(body)}});
-}
-
-answer delete_collection(const context& c) {
-  c.records.usage.of(owner_of_collection(c)).collections.erase(c.parameters.at("collection_id"));
-  return ok({{"deleted", true}});
 }
 
 collection_usage read_collection(const json::object& from, unix_ms now) {
@@ -143,19 +98,13 @@ usage_report read_report(const context& c) {
   const auto header = c.call.headers.find("idempotency-key");
   if (header != c.call.headers.end() && header->second != r.idempotency_key)
     throw refusal(400, "the header Idempotency-Key and idempotency_key differ");
-  const auto in_path = c.parameters.find("user_id");
   r.tenant_id = find_text(body, "tenant_id").value_or(text_or(body, "user_id", ""));
-  if (r.tenant_id.empty() && in_path != c.parameters.end()) r.tenant_id = in_path->second;
   c.records.state.find_user(r.tenant_id);
-  if (const auto collection_id = find_text(body, "collection_id")) {
-    r.collections[*collection_id] = read_collection(body, c.now);
-    return r;
-  }
   r.cluster_id = text_or(body, "cluster_id", "");
   r.epoch = number_or(body, "ledger_epoch", 0);
-  r.from = find_number(body, "from");
-  r.to = find_number(body, "to");
-  if (!r.from || !r.to || *r.from < 0 || *r.from > *r.to) throw refusal(400, "from and to must be ledger positions");
+  r.from = number_or(body, "from", -1);
+  r.to = number_or(body, "to", -1);
+  if (r.from < 0 || r.from > r.to) throw refusal(400, "from and to must be ledger positions");
   for (const auto* name : {"vector_count", "storage_bytes", "collection_count"})
     r.gauges[name] = number_or(body, name, 0);
   if (const auto* deltas = find_object(body, "deltas"))
@@ -189,29 +138,6 @@ answer ship_logs(const context& c) {
   return ok({{"accepted", entries->get_array().size()}, {"processed", entries->get_array().size()}});
 }
 
-answer session_of(const context& c, const user& who, int status) {
-  const auto token = "mock_" + c.records.state.draw_hex32();
-  json::object tokens;
-  tokens["access_token"] = token;
-  return ok({{"user", user_body(who)}, {"access_token", token}, {"tokens", std::move(tokens)}}, status);
-}
-
-answer register_user(const context& c) {
-  const auto body = parse_object(c.call.body);
-  auto fresh = read_user({{"email", required_text(body, "email")}, {"name", text_or(body, "name", "")}}, c.now);
-  fresh.password = required_text(body, "password");
-  if (c.records.state.find_user_by_email(fresh.email)) throw refusal(409, "this email is registered");
-  return session_of(c, c.records.state.add_user(std::move(fresh)), 201);
-}
-
-answer login(const context& c) {
-  const auto body = parse_object(c.call.body);
-  const auto* who = c.records.state.find_user_by_email(required_text(body, "email"));
-  if (!who || who->password.empty() || who->password != required_text(body, "password"))
-    throw refusal(401, "email or password is wrong");
-  return session_of(c, *who, 200);
-}
-
 answer ping(const context&) { return ok({{"status", "ok"}}); }
 }  // namespace
 
@@ -222,14 +148,8 @@ answer serve_operation(hub_records& records, const route_match& route, const req
       {"get_user", get_user},
       {"get_quota", get_quota},
       {"check_quota", check_quota},
-      {"list_collections", list_collections},
-      {"create_collection", create_collection},
-      {"validate_collection", validate_collection},
-      {"delete_collection", delete_collection},
       {"report_usage", report_usage},
       {"ship_logs", ship_logs},
-      {"register", register_user},
-      {"login", login},
       {"ping", ping}};
   return operations.at(route.operation)(context{records, route.parameters, call, now});
 }

@@ -24,29 +24,11 @@ constexpr route table[] = {
     {"get_user", "GET", "/api/internal/users/{user_id}"},
     {"get_quota", "GET", "/api/internal/{service}/user/{user_id}/quota"},
     {"check_quota", "POST", "/api/internal/{service}/quota/check"},
-    {"list_collections", "GET", "/api/internal/{service}/user/{user_id}/collections"},
-    {"create_collection", "POST", "/api/internal/{service}/user/{user_id}/collections", changes},
-    {"validate_collection", "GET", "/api/internal/{service}/collection/{collection_id}/validate"},
-    {"delete_collection", "DELETE", "/api/internal/{service}/collection/{collection_id}", changes},
     {"report_usage", "POST", "/api/internal/{service}/usage/update", changes},
     {"ship_logs", "POST", "/api/v1/{service}/logs", changes},
-    // The path set "v1".
-    {"get_user", "GET", "/api/v1/users/{user_id}"},
-    {"get_quota", "GET", "/api/v1/{service}/users/{user_id}/quota"},
-    {"check_quota", "POST", "/api/v1/{service}/users/{user_id}/quota/check"},
-    {"check_quota", "POST", "/api/v1/{service}/quota/check"},
-    {"list_collections", "GET", "/api/v1/{service}/users/{user_id}/collections"},
-    {"create_collection", "POST", "/api/v1/{service}/users/{user_id}/collections", changes},
-    {"validate_collection", "GET", "/api/v1/{service}/collections/{collection_id}/validate"},
-    {"delete_collection", "DELETE", "/api/v1/{service}/collections/{collection_id}", changes},
-    {"report_usage", "POST", "/api/v1/{service}/users/{user_id}/usage", changes},
-    {"report_usage", "POST", "/api/v1/{service}/usage", changes},
     // Without the service key.
     {"ping", "GET", "/health", open},
     {"ping", "HEAD", "/health", open},
-    {"ping", "GET", "/v1/health", open},
-    {"register", "POST", "/api/auth/register", open | changes},
-    {"login", "POST", "/api/auth/login", open | changes},  // it draws a token
 };
 
 /// The next segment of a path that begins with '/', and the rest.

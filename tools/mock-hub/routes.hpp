@@ -1,5 +1,5 @@
 #pragma once
-// The path map of the hub: which operation a method and a path name, in both path sets, and with which parameters.
+// The path map of the hub: which operation a method and a path name, and with which parameters.
 // Pure.
 #include <map>
 #include <optional>

@@ -22,17 +22,6 @@ void take_collections(tenant_usage& tenant, const usage_report& report) {
     known.storage_bytes = reported.storage_bytes;
   }
 }
-
-/// Without a report of the whole tenant, its totals are those of its collections.
-void sum_collections(tenant_usage& tenant) {
-  tenant.gauges = {{"collection_count", static_cast<std::int64_t>(tenant.collections.size())},
-                   {"vector_count", 0},
-                   {"storage_bytes", 0}};
-  for (const auto& [id, collection] : tenant.collections) {
-    tenant.gauges["vector_count"] += collection.vector_count;
-    tenant.gauges["storage_bytes"] += collection.storage_bytes;
-  }
-}
 }  // namespace
 
 bool covered_positions::add(std::int64_t from, std::int64_t to) {
@@ -67,14 +56,9 @@ receipt usage_book::receive(const usage_report& report) {
   }
   ++tenant.reports;
   add_to(tenant.totals, report.deltas);
-  if (!report.from || !report.to) {
-    take_collections(tenant, report);
-    sum_collections(tenant);
-    return receipt::stored;
-  }
-  if (tenant.positions[{report.cluster_id, report.epoch}].add(*report.from, *report.to)) ++tenant.overlaps;
+  if (tenant.positions[{report.cluster_id, report.epoch}].add(report.from, report.to)) ++tenant.overlaps;
   // A report that was late says nothing about the present.
-  if (const std::pair position{report.epoch, *report.to}; position >= tenant.newest) {
+  if (const std::pair position{report.epoch, report.to}; position >= tenant.newest) {
     tenant.newest = position;
     tenant.gauges = report.gauges;
     take_collections(tenant, report);

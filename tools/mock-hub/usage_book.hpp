@@ -23,7 +23,7 @@ struct collection_usage {
 struct usage_report {
   std::string idempotency_key, tenant_id, cluster_id;
   std::int64_t epoch = 0;
-  std::optional<std::int64_t> from, to;  ///< none: a report of one collection's totals
+  std::int64_t from = 0, to = 0;
   counters deltas;
   counters gauges;  ///< vector_count, storage_bytes, collection_count
   std::map<std::string, collection_usage> collections;

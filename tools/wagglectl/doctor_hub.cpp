@@ -11,7 +11,6 @@ namespace waggle::ctl {
 namespace {
 
 constexpr const char* hub_check = "hub protocol";
-constexpr const char* lease_check = "hub leases";
 constexpr const char* probe_remedy = "run doctor with the node's --config and environment to probe HiveHub";
 
 std::string protocol_name(bool sdk) { return sdk ? "sdk" : "paths"; }
@@ -76,9 +75,6 @@ std::optional<finding> ask_node_about_hub(command_context& context) {
   if (response->body.find(hub_keys_unsupported) != std::string::npos)
     return finding{hub_check, verdict::warning, "hub.protocol is sdk, so the node accepts no HiveHub key",
                    probe_remedy};
-  if (text_of((*health)["hivehub_error"]) == hub_lease_rejected)
-    return finding{lease_check, verdict::fault, std::string(hub_lease_rejected),
-                   "correct hub.entitlement.public_key, or unset it if HiveHub does not sign leases"};
   const auto connection = text_of((*health)["hivehub_connection"]);
   if (connection == "connected") return finding{hub_check, verdict::ok, "the node has met no missing route", ""};
   if (connection == "disconnected") return finding{hub_check, verdict::warning, "the node's calls fail", probe_remedy};
@@ -89,13 +85,11 @@ std::optional<finding> ask_node_about_hub(command_context& context) {
 
 void examine_hub(command_context& context, const std::string& config_file, std::vector<finding>& out) {
   const auto node = node_settings(config_file);
-  const auto findings_before = out.size();
   if (!node && !config_file.empty())
     out.push_back({hub_check, verdict::fault, node.error().message, "name the node's configuration file"});
   else if (node && node->hub.enabled && !node->hub.service_api_key.empty())
     out.push_back(probe_hub(node->hub, context.client.timeout_ms));
-  // A probe knows more about the protocol than the node, but sees no lease.
-  if (auto seen = ask_node_about_hub(context); seen && (out.size() == findings_before || seen->check == lease_check))
+  else if (auto seen = ask_node_about_hub(context))
     out.push_back(std::move(*seen));
 }
 

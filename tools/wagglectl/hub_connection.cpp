@@ -1,7 +1,6 @@
 #include "tools/wagglectl/hub_connection.hpp"
 
 #include "net/hub/hub_wire.hpp"
-#include "net/hub/outbound_signature.hpp"
 #include "net/hub/sdk_wire.hpp"
 
 namespace waggle::ctl {
@@ -25,9 +24,6 @@ outcome<http_response> send_to_hub(http_client& client, const hub_settings& hub,
   request.body = std::move(body);
   request.headers = hub.sdk ? hub_sdk::headers(hub.service_api_key)
                             : hub_headers(hub.service_api_key, hub.service_name, method == "POST");
-  for (auto& header :
-       outbound_signature(hub.signing_secret, method, client.where().base_path + request.target, request.body))
-    request.headers.push_back(std::move(header));
   request.repeatable = method != "POST";
   auto response = client.send(request);
   if (response) return response;

@@ -119,7 +119,7 @@ outcome<void> tell_node(const command_context& context, const hub_link& link, co
       .end_object().end_array().end_object();
   request.headers.emplace_back("x-hivehub-service", link.inbound.secrets.empty() ? "true" : link.inbound.secrets.front());
   if (const auto& secrets = link.inbound.signing_secrets; !secrets.empty())
-    for (auto& header : outbound_signature(secrets.front(), request.method, request.target, request.body, signature_version::v2))
+    for (auto& header : outbound_signature(secrets.front(), request.method, request.target, request.body))
       request.headers.push_back(std::move(header));
   request.send_token = false;
   request.repeatable = true;  // the event counts once

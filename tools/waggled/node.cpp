@@ -303,7 +303,6 @@ result<void> node::start_actors() {
     known_.take(changes);
   };
   services_->take_catalog = [this](const auto& changes) {
-    data_->usage->take(changes);
     if (auto* spread = hears_catalog_.load()) spread->take(changes);
   };
   groups_->start([this](group_id id, const auto& status) {

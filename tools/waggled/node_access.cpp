@@ -56,10 +56,7 @@ result<std::unique_ptr<authenticator>> node::hub_door() {
   access_->hub = std::move(*hub);
   auto door = hub_authenticator::make(*access_->hub, config_, clock_, metrics_);
   if (!door) return door.error();
-  state_.hub_fault = [this] {
-    if (access_->hub->routes_missing()) return std::string(hub_routes_missing);
-    return std::string(access_->hub->last_lease_rejected() ? hub_lease_rejected : "");
-  };
+  state_.hub_fault = [this] { return std::string(access_->hub->routes_missing() ? hub_routes_missing : ""); };
   state_.hub_connection = [this] { return std::string(access_->hub->reachable() ? "connected" : "disconnected"); };
   log_event(log_level::info, "hub", "HiveHub integration initialized", {{"url", config_.hub.api_url}});
   log_event(log_level::warn, "hub",

@@ -9,7 +9,6 @@
 #include "actors/runtime/task_group.hpp"
 #include "base/log.hpp"
 #include "net/http/tls.hpp"
-#include "net/hub/lease_signature.hpp"
 #include "storage/apply/account.hpp"
 #include "tools/waggled/keeping.hpp"
 
@@ -45,8 +44,6 @@ task_group::task settle_accounts(account_scopes& scopes, tenant_roll& roll, cons
 }  // namespace
 
 result<void> check_key_material(const settings& config) {
-  if (config.hub.enabled)
-    if (auto usable = check_lease_key(config.hub.entitlement.public_key); !usable) return usable;
   const auto& server = config.server;
   if (!server.tls_enabled) return {};
   const auto context = make_tls_context({true, server.tls_cert_path, server.tls_key_path, server.tls_client_ca_path});

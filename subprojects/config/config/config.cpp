@@ -60,7 +60,6 @@ class config_loader {
     replace_data_dir();
     for (auto& [path, value] : qdrant_defaults(made_)) made_.entries_[path].value = std::move(value);
     for (auto& [path, value] : allowlist_defaults(made_)) made_.entries_[path].value = std::move(value);
-    judge_effects();
     if (!sources_.partial)
       for (const auto& [key, needs] : settings_without_switch(made_))
         problems_.push_back(problem_with(*key, "needs " + std::string(needs) + "; switch that on, or remove this setting"));
@@ -155,28 +154,6 @@ class config_loader {
     const auto data_dir = made_.text("data_dir");
     for (auto& [path, entry] : made_.entries_)
       if (entry.value.text.starts_with("{data_dir}")) entry.value.text.replace(0, 10, data_dir);
-  }
-
-  /// A key of a later release may be written down already; one that would promise something may not.
-  void judge_effects() {
-    if (made_.flag("hub.sign_outbound") && made_.list("hub.signing.secrets").empty())
-      made_.warnings_.push_back(problem_with(*find_config_key("hub.sign_outbound"), "has no effect without hub.signing.secrets: calls are NOT signed"));
-    for (const auto& key : config_keys()) {
-      const auto& [value, origin] = made_.entries_[key.path];
-      if (key.effect == key_effect::now || origin.layer == config_layer::standard || value == default_value(key))
-        continue;
-      auto p = problem_with(key, "");
-      const bool off = !value.set || (key.kind == value_kind::boolean && !value.boolean) ||
-                       (key.kind == value_kind::text_list && value.list.empty()) ||
-                       (key.kind == value_kind::text && value.text.empty());
-      if (key.effect == key_effect::refused && !off) {
-        p.message = "is not available in this release; remove it";
-        problems_.push_back(std::move(p));
-      } else if (key.effect == key_effect::stored) {
-        p.message = "is accepted, but has no effect in this release: " + std::string(key.instead);
-        made_.warnings_.push_back(std::move(p));
-      }
-    }
   }
 
   void look_at_hub_switch(const layer_reading& layer) {
@@ -314,22 +291,13 @@ settings config::settings() const {
   s.hub.service_name = text("hub.service_name");
   s.hub.validate_key_path = text("hub.paths.validate_key");
   if (s.hub.validate_key_path.empty()) s.hub.validate_key_path = "POST /api/v1/access-keys/validate";
-  const auto path = [&](std::string_view key, std::string_view in_v1) {
-    const bool by_set = origin(key).layer == config_layer::standard && text("hub.path_set") == "v1";
-    return by_set ? std::string(in_v1) : text(key);
-  };
-  s.hub.get_user_path = path("hub.paths.get_user", "GET /api/v1/users/{user_id}");
-  s.hub.get_quota_path = path("hub.paths.get_quota", "GET /api/v1/{service}/users/{user_id}/quota");
-  s.hub.report_usage_path = path("hub.paths.report_usage", "POST /api/v1/{service}/users/{user_id}/usage");
-  if (flag("hub.use_check_quota"))
-    s.hub.check_quota_path = path("hub.paths.check_quota", "POST /api/v1/{service}/users/{user_id}/quota/check");
+  s.hub.get_user_path = text("hub.paths.get_user");
+  s.hub.get_quota_path = text("hub.paths.get_quota");
+  s.hub.report_usage_path = text("hub.paths.report_usage");
+  if (flag("hub.use_check_quota")) s.hub.check_quota_path = text("hub.paths.check_quota");
   if (flag("hub.logs.enabled")) s.hub.ship_logs_path = text("hub.paths.ship_logs");
-  s.hub.create_collection_path = text("hub.paths.create_collection");
-  s.hub.delete_collection_path = text("hub.paths.delete_collection");
   s.hub.manage_keys_path = text("hub.paths.manage_keys");
   s.hub.usage_gauge_interval_seconds = number("hub.usage.gauge_interval_seconds");
-  s.hub.usage_per_collection = text("hub.usage.style") == "per_collection";
-  s.hub.entitlement.public_key = text("hub.entitlement.public_key");
   s.hub.entitlement.max_stale_seconds = number("hub.entitlement.max_stale_seconds");
   const auto expired = text("hub.entitlement.on_expiry");
   s.hub.entitlement.when_expired = expired == "defaults"      ? expired_entitlement::defaults
@@ -344,7 +312,6 @@ settings config::settings() const {
   s.hub.user_ttl_seconds = number("hub.cache.user_ttl_seconds");
   s.hub.stale_max_seconds = number("hub.cache.stale_max_seconds");
   if (!flag("hub.cache.enabled")) s.hub.key_ttl_seconds = s.hub.user_ttl_seconds = s.hub.quota_ttl_seconds = s.hub.stale_max_seconds = 0;
-  if (flag("hub.sign_outbound") && !list("hub.signing.secrets").empty()) s.hub.signing_secret = list("hub.signing.secrets").front();
   s.hub.cache_entries_max = size("hub.cache.max_entries");
   s.hub.breaker_failures = whole("hub.circuit_breaker.failures");
   s.hub.breaker_open_seconds = number("hub.circuit_breaker.open_seconds");
@@ -416,7 +383,7 @@ settings config::settings() const {
   s.security.proxy_protocol = list("security.proxy_protocol");
   s.graphql.enabled = flag("graphql.enabled");
   s.graphql.graphiql = flag("graphql.graphiql");
-  s.graphql.introspection = text("graphql.introspection") != "false";
+  s.graphql.introspection = flag("graphql.introspection");
   s.graphql.depth_max = size("graphql.max_depth");
   s.graphql.complexity_max = size("graphql.max_complexity");
   const auto& audit = get("audit.enabled");
@@ -471,7 +438,6 @@ std::string config::dump() const {
       out += "  #";
     out.append(" ").append(to_string(origin.layer));
     if (!origin.place.empty()) out.append(" ").append(place_of(origin));
-    if (key.effect == key_effect::stored) out += ", no effect";
     out += '\n';
   }
   return out;

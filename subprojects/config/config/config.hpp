@@ -44,8 +44,7 @@ class config {
   void take_reloadable(const config& fresh);
   /// What a standalone node needs, typed.
   waggle::settings settings() const;
-  /// Things that work but deserve attention: keys whose feature is not in this release, Vectorizer keys that were
-  /// ignored.
+  /// Things that work but deserve attention, such as Vectorizer keys that were ignored.
   const std::vector<config_problem>& warnings() const { return warnings_; }
   /// Every key with its value and where it comes from, one per line, as YAML that can be loaded again. Secrets are
   /// "***".

@@ -10,7 +10,6 @@ enum class expired_entitlement : std::uint8_t { enforce_last, defaults, deny_gro
 struct entitlement_settings {
   std::int64_t max_stale_seconds = 0;  ///< of a word without a lease
   expired_entitlement when_expired = expired_entitlement::enforce_last;
-  std::string public_key;  ///< verifies leases; "" = none
 };
 
 }  // namespace waggle

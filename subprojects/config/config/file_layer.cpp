@@ -124,10 +124,8 @@ class file_reader {
       return complain(file, key.line, path, "is a section: it takes keys, not a value");
     }
     if (!is_first(path, key.line, file)) return;
-    std::string message = "unknown key";
-    if (const auto near = nearest_config_path(path); !near.empty()) message += "; did you mean " + near + "?";
     auto& list = is_vectorizer_only(path) || is_vectorizer_only_map(path) ? out_.vectorizer_only : out_.problems;
-    list.push_back({file, key.line, path, std::move(message)});
+    list.push_back({file, key.line, path, unknown_key_message(path)});
   }
 
   /// Vectorizer writes `quantization` as a map of settings; here it is a word.

@@ -85,12 +85,6 @@ assignment make_assignment(const key_spec& key, std::string path, bool secret_fi
   a.origin = std::move(origin);
   return a;
 }
-
-std::string unknown_message(std::string_view path) {
-  std::string message = "unknown key";
-  if (const auto near = nearest_config_path(path); !near.empty()) message += "; did you mean " + near + "?";
-  return message;
-}
 }  // namespace
 
 layer_reading read_environment_layer(const config_sources& sources) {
@@ -111,10 +105,7 @@ layer_reading read_environment_layer(const config_sources& sources) {
           make_assignment(*target.key, target.path, target.secret_file, text, {config_layer::environment, name, 0}));
     }
     if (first != end || !name.starts_with("WAGGLE_") || is_for_others(name)) continue;
-    const auto path = path_of_variable(name);
-    auto message = unknown_message(path);
-    if (const auto near = nearest_config_path(path); !near.empty()) message += " (" + environment_name(near) + ")";
-    out.problems.push_back({"environment", 0, name, std::move(message)});
+    out.problems.push_back({"environment", 0, name, unknown_key_message(path_of_variable(name), true)});
   }
   return out;
 }
@@ -125,7 +116,7 @@ layer_reading read_command_line_layer(const config_sources& sources) {
     const auto* secret = find_secret_of_file(path);
     const auto* key = secret ? secret : find_config_key(path);
     if (!key) {
-      out.problems.push_back({"command line", 0, path, unknown_message(path)});
+      out.problems.push_back({"command line", 0, path, unknown_key_message(path)});
       continue;
     }
     if (!text.empty() && (key->kind == value_kind::secret || key->kind == value_kind::secret_list) && !secret) {

@@ -78,6 +78,13 @@ std::string nearest_config_path(std::string_view path) {
   return best;
 }
 
+std::string unknown_key_message(std::string_view path, bool as_variable) {
+  const std::string removal = "remove it, and see the changelog's upgrade steps if an earlier release accepted it";
+  const auto near = nearest_config_path(path);
+  if (near.empty()) return "unknown key; " + removal;
+  return "unknown key; did you mean " + near + "?" + (as_variable ? " (" + environment_name(near) + ")" : "") + " If not, " + removal;
+}
+
 std::string environment_name(std::string_view path) {
   std::string name = "WAGGLE_";
   for (const char c : path) {

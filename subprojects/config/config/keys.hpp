@@ -11,13 +11,6 @@
 
 namespace waggle {
 
-/// What a key does in this release.
-enum class key_effect : std::uint8_t {
-  now,      ///< read by the node
-  stored,   ///< checked and shown; its feature comes later. Setting it gives a warning
-  refused,  ///< as `stored`, but turning it on would promise protection or service that is not there: an error
-};
-
 struct key_spec {
   std::string_view path;
   value_kind kind = value_kind::text;
@@ -28,13 +21,10 @@ struct key_spec {
   std::string_view choices = {};  ///< "a|b"
   std::string_view alias = {};    ///< a second path of the same key (seed 001 names)
   std::string_view env = {};      ///< more environment names, separated by spaces
-  key_effect effect = key_effect::now;
   bool reload = false;    ///< SIGHUP applies a change
   bool nullable = false;  ///< null is a value: off, unlimited, or derived
   /// Smallest number of bytes of a secret (of each, in a list).
   int secret_bytes_min = 1;
-  /// What the node does regardless of a `stored` key; part of the warning.
-  std::string_view instead = {};
 };
 
 /// In the order of the contract.
@@ -49,6 +39,8 @@ bool is_config_section(std::string_view path);
 const key_spec* find_secret_of_file(std::string_view path);
 /// The known path nearest to `path` by edit distance, or a key with the same last part; "" when nothing is near.
 std::string nearest_config_path(std::string_view path);
+/// What to do about a `path` that is no key. `as_variable`: the suggestion is also spelled as a variable.
+std::string unknown_key_message(std::string_view path, bool as_variable = false);
 /// The variable that sets `path`: "hub.retries" → "WAGGLE_HUB__RETRIES".
 std::string environment_name(std::string_view path);
 /// Keys of Vectorizer 3.5 that have no meaning here and protect nothing: warnings under compat.vectorizer_config.

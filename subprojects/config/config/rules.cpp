@@ -216,9 +216,8 @@ class rule_checker {
   void check_hub_protocol() {
     if (c_.text("hub.protocol") != "sdk") return;
     for (const std::string_view key :
-         {"hub.path_set", "hub.paths.validate_key", "hub.paths.get_user", "hub.paths.get_quota", "hub.paths.check_quota",
-          "hub.paths.create_collection", "hub.paths.delete_collection", "hub.paths.report_usage", "hub.paths.manage_keys",
-          "hub.usage.style", "hub.entitlement.public_key"})
+         {"hub.paths.validate_key", "hub.paths.get_user", "hub.paths.get_quota", "hub.paths.check_quota",
+          "hub.paths.report_usage", "hub.paths.manage_keys"})
       if (c_.text(key) != find_config_key(key)->fallback) refuse(key, "does not apply to hub.protocol: sdk; remove it");
     if (c_.flag("hub.logs.enabled")) refuse("hub.logs.enabled", "can't be true with hub.protocol: sdk, which has no operation log");
     if (c_.text("hub.service_name") != "vectorizer" && c_.text("hub.service_name") != "nexus")

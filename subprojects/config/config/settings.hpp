@@ -71,14 +71,13 @@ struct hub_settings {
   bool sdk = false;  ///< hub.protocol: the routes of HiveHub's SDK; a path below then only says whether its call is made
   std::size_t pool_idle_max = 0;
   int pool_idle_seconds = 0;
-  std::string api_url, service_api_key, service_name, signing_secret;  ///< the secret is base64; "": calls are not signed
+  std::string api_url, service_api_key, service_name;
   std::string validate_key_path;  ///< "METHOD /path"
   std::string get_user_path;      ///< likewise; "": not asked
   std::string get_quota_path;     ///< likewise
   std::string report_usage_path;  ///< likewise; "": not told
   std::string check_quota_path;   ///< likewise; "": not asked before growth
   std::string ship_logs_path;     ///< likewise; "": no operation log
-  std::string create_collection_path, delete_collection_path;  ///< likewise; "": not told of them
   std::string manage_keys_path;   ///< likewise, of all keys; one key is below it, by its id
   int timeout_ms = 0;             ///< of one attempt
   int retries = 0;
@@ -86,7 +85,6 @@ struct hub_settings {
   std::int64_t key_ttl_seconds = 0, stale_max_seconds = 0, user_ttl_seconds = 0, quota_ttl_seconds = 0;
   std::int64_t usage_report_interval_seconds = 0;
   std::int64_t usage_gauge_interval_seconds = 0;  ///< between two reports of a tenant that does nothing
-  bool usage_per_collection = false;  ///< instead of one report for a tenant
   entitlement_settings entitlement;
   std::size_t cache_entries_max = 0;
   int breaker_failures = 0;

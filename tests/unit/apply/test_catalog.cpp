@@ -111,7 +111,6 @@ TEST_CASE("notes are written over those that were read, and come with a new coll
   REQUIRE(made.outcomes.front().code == ec::ok);
   const auto id = made.outcomes.front().collection->id;
   REQUIRE(made.catalog.size() == 1);
-  CHECK(made.catalog.front().created);
   CHECK(made.catalog.front().record.notes == "1");
   CHECK(w.one(entry(who, id, set_notes_op{"2", "0"})).code == ec::conflict);
   CHECK(w.one(entry(who, id, set_notes_op{"2", "1"})).code == ec::ok);

@@ -80,7 +80,7 @@ TEST_CASE("a key that a file sets twice is one problem") {
   }
 }
 
-TEST_CASE("a set of paths holds where no path is written") {
+TEST_CASE("a written path replaces its default, and no other") {
   const std::string hub = "hub: {enabled: true, service_api_key: some-key, api_url: 'https://hub.example', ";
   const auto paths = [&](const std::string& more) {
     loader l;
@@ -89,11 +89,10 @@ TEST_CASE("a set of paths holds where no path is written") {
     REQUIRE(c.has_value());
     return c->settings().hub;
   };
-  CHECK(paths("path_set: internal").get_quota_path == "GET /api/internal/{service}/user/{user_id}/quota");
-  const auto v1 = paths("path_set: v1, paths: {get_user: '', report_usage: POST /own}");
-  CHECK(v1.get_quota_path == "GET /api/v1/{service}/users/{user_id}/quota");
-  CHECK(v1.get_user_path == "");
-  CHECK(v1.report_usage_path == "POST /own");
+  const auto own = paths("paths: {get_user: '', report_usage: POST /own}");
+  CHECK(own.get_quota_path == "GET /api/internal/{service}/user/{user_id}/quota");
+  CHECK(own.get_user_path == "");
+  CHECK(own.report_usage_path == "POST /own");
 }
 
 TEST_CASE("wrong types") {
@@ -307,19 +306,13 @@ TEST_CASE("lists in variables and arguments") {
   CHECK(has(l.problems(""), "empty item"));
 }
 
-TEST_CASE("features of later releases are refused, not ignored") {
+TEST_CASE("multi-tenant mode needs its key, and what is switched off needs nothing") {
   loader l;
-  CHECK(has(l.problems("rate_limiting: {standalone: true}"), "is not available in this release"));
   CHECK(has(l.problems("hub: {enabled: true}"), "multi-tenant mode needs"));
   CHECK(l.loads("hub: {enabled: true, service_api_key: 0123456789}"));
   CHECK(
       l.loads("hub: {enabled: false}\naudit: {enabled: false}\ncluster: {peers: []}\nquotas: {defaults: {vector_count: "
               "null}}"));
-  const auto c = l.load("hub:\n  sign_outbound: true\n");
-  REQUIRE(c.has_value());
-  REQUIRE(c->warnings().size() == 1);
-  CHECK(c->warnings()[0].key == "hub.sign_outbound");
-  CHECK(c->warnings()[0].line == 2);
 }
 
 TEST_CASE("several nodes: reachable, with a token, without databases of tenants") {

@@ -83,7 +83,7 @@ void check_set(const key_spec& key, const config::load_result& loaded, config_la
   INFO(how << "\n" << why);
   if (!loaded) {
     CHECK(named);
-    const bool understood = has(why, "not available in this release") || has(why, "needs ") || has(why, "can't be ") ||
+    const bool understood = has(why, "needs ") || has(why, "can't be ") ||
                             has(why, "contradicts ");
     CHECK(understood);
     return;
@@ -157,19 +157,19 @@ TEST_CASE("the table holds every key that the contract lists") {
       "server.max_connections server.keepalive_seconds server.threads server.tls.enabled server.tls.cert_path "
       "server.tls.key_path server.tls.client_ca_path server.cors.allowed_origins server.liveness.listen "
       "api.rest.max_request_size_mb logging.level logging.format hub.enabled hub.api_url cluster.hivehub_api_url "
-      "hub.service_api_key cluster.hivehub_api_key hub.service_name hub.protocol hub.path_set hub.paths.validate_key hub.paths.ping "
-      "hub.timeout_seconds hub.retries hub.retry_delay_ms hub.inline_deadline_ms hub.usage_report_interval "
+      "hub.service_api_key cluster.hivehub_api_key hub.service_name hub.protocol hub.paths.validate_key "
+      "hub.timeout_seconds hub.retries hub.inline_deadline_ms hub.usage_report_interval "
       "cluster.usage_report_interval hub.tenant_isolation hub.allow_no_isolation hub.cache.enabled "
       "hub.cache.max_entries "
       "hub.cache.api_key_ttl_seconds auth.api_key_cache_ttl hub.cache.quota_ttl_seconds cluster.quota_check_interval "
-      "hub.cache.user_ttl_seconds hub.cache.negative_ttl_seconds hub.cache.stale_max_seconds "
+      "hub.cache.user_ttl_seconds hub.cache.stale_max_seconds "
       "hub.connection_pool.max_idle_per_host hub.connection_pool.pool_timeout_seconds hub.circuit_breaker.failures "
       "hub.circuit_breaker.open_seconds hub.circuit_breaker.max_open_seconds hub.inbound.secrets "
-      "hub.inbound.allow_literal_true hub.inbound.allowed_peers hub.inbound.client_sans hub.signing.secrets "
+      "hub.inbound.allow_literal_true hub.inbound.allowed_peers hub.signing.secrets "
       "hub.signing.required hub.signing.accept_v1 hub.signing.max_skew_seconds hub.signing.nonce_ttl_seconds "
-      "hub.signing.nonce_cache_max hub.sign_outbound hub.allow_plain_http hub.use_check_quota "
-      "hub.entitlement.max_stale_seconds hub.entitlement.on_expiry hub.entitlement.public_key hub.usage.style "
-      "hub.usage.retain_days hub.logs.enabled hub.key_patterns cluster.enabled cluster.trust cluster.protect_health "
+      "hub.signing.nonce_cache_max hub.allow_plain_http hub.use_check_quota "
+      "hub.entitlement.max_stale_seconds hub.entitlement.on_expiry "
+      "hub.logs.enabled hub.key_patterns cluster.enabled cluster.trust cluster.protect_health "
       "cluster.node_id cluster.zone cluster.listen cluster.advertise cluster.peers cluster.join_token_file "
       "cluster.replication_factor cluster.compare_after_seconds cluster.groups cluster.copy_mb_per_second "
       "cluster.election_timeout_ms cluster.heartbeat_ms auth.enabled auth.require_authentication auth.jwt_secret "
@@ -180,7 +180,7 @@ TEST_CASE("the table holds every key that the contract lists") {
       "security.ip.default_policy security.ip.global_allowlist security.ip.global_blocklist security.ip.allow_private "
       "security.ip.allow_localhost security.trusted_proxies security.proxy_protocol security.forwarded_header "
       "rate_limiting.default_requests_per_minute rate_limiting.default_requests_per_hour "
-      "rate_limiting.default_requests_per_day rate_limiting.standalone quotas.defaults.collection_count "
+      "rate_limiting.default_requests_per_day quotas.defaults.collection_count "
       "quotas.defaults.vector_count quotas.defaults.storage_bytes quotas.defaults.requests_per_month "
       "quotas.count_backups "
       "quotas.retry_after_seconds limits.max_search_limit limits.max_batch limits.max_payload_kb "

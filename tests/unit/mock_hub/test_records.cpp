@@ -128,10 +128,8 @@ TEST_CASE("both path sets name the same operations") {
     return found ? found->operation : std::string();
   };
   CHECK(operation("GET", "/api/internal/vectorizer/user/u/quota") == "get_quota");
-  CHECK(operation("GET", "/api/v1/vectorizer/users/u/quota") == "get_quota");
   CHECK(operation("POST", "/api/internal/anything/usage/update") == "report_usage");
-  CHECK(operation("POST", "/api/v1/vectorizer/users/u/usage") == "report_usage");
-  CHECK(operation("DELETE", "/api/v1/vectorizer/users/u/usage").empty());
+  CHECK(operation("DELETE", "/api/internal/vectorizer/usage/update").empty());
   CHECK(operation("GET", "/api/internal/users/").empty());
   CHECK(operation("GET", "/api/internal/users/u/more").empty());
   CHECK(find_route("GET", "/api/internal/users/a%2Fb")->parameters.at("user_id") == "a/b");

@@ -97,16 +97,3 @@ TEST_CASE("a full list of collections replaces, a shorter one changes") {
   book.receive(third);
   CHECK(!book.owner_of("a"));
 }
-
-TEST_CASE("reports of single collections add up to the tenant's totals") {
-  usage_book book;
-  for (const auto& [id, vectors] : {std::pair{"a", 5}, std::pair{"b", 6}, std::pair{"a", 9}}) {
-    usage_report r;
-    r.tenant_id = "t";
-    r.idempotency_key = std::string(id) + std::to_string(vectors);
-    r.collections[id].vector_count = vectors;
-    book.receive(r);
-  }
-  CHECK(book.of("t").gauges.at("vector_count") == 15);
-  CHECK(book.of("t").gauges.at("collection_count") == 2);
-}

@@ -201,33 +201,6 @@ TEST_CASE("report: only one that has begun; deltas since the last, totals as of 
   CHECK(make_report(ledger, tenant(1), account, held)->body == report->body);
 }
 
-TEST_CASE("reports by collection: of those that changed, also of one that is gone") {
-  const ledger_identity ledger{"c", "n1", "vectorizer"};
-  tenant_record account;
-  CHECK(make_collection_reports(ledger, tenant(1), account, {}, {}).empty());
-  account.reporting.emplace().position = 8;
-  const auto held = [](const char* name, std::uint64_t points) {
-    return reported_collection{collection_uuid(tenant(1), name), name, points, 10 * points};
-  };
-  const reported_collections before{held("same", 1), held("more", 2), held("gone", 3)};
-  const reported_collections now{held("same", 1), held("more", 5), held("new", 0)};
-  const auto reports = make_collection_reports(ledger, tenant(1), account, before, now);
-  CHECK(reports.size() == 3);
-  std::map<std::string, std::int64_t> told;
-  for (const auto& report : reports) {
-    json_parser parser;
-    const auto body = parser.parse(report.body);
-    REQUIRE(body.has_value());
-    CHECK((*body)["idempotency_key"].as_string() == report.idempotency_key);
-    CHECK((*body)["user_id"].as_string() == to_string(tenant(1)));
-    CHECK((*body)["vector_count"].get_int64(told[std::string((*body)["collection_id"].as_string())]));
-  }
-  const auto id = [](const char* name) { return format_uuid(collection_uuid(tenant(1), name)); };
-  CHECK(told == std::map<std::string, std::int64_t>{{id("more"), 5}, {id("gone"), 0}, {id("new"), 0}});
-  const auto again = make_collection_reports(ledger, tenant(1), account, before, now);
-  for (std::size_t i = 0; i < again.size(); ++i) CHECK(again[i].body == reports[i].body);
-}
-
 TEST_CASE("gauge reports: the same totals, nothing added, one key for each hour") {
   const ledger_identity ledger{"c", "n1", "vectorizer"};
   usage_mark at;
@@ -235,13 +208,10 @@ TEST_CASE("gauge reports: the same totals, nothing added, one key for each hour"
   at.points = 15;
   at.total.vectors_inserted = 20;
   const reported_collections held{{collection_uuid(tenant(1), "a"), "a", 15, 600}, {collection_uuid(tenant(1), "b"), "b", 0, 0}};
-  const auto made = [&](std::int64_t hour_ms, bool per_collection) {
-    return make_gauge_reports(ledger, tenant(1), at, held, hour_ms, per_collection);
-  };
-  const auto first = made(3'600'000, false);
-  REQUIRE(first.size() == 1);
+  const auto made = [&](std::int64_t hour_ms) { return make_gauge_report(ledger, tenant(1), at, held, hour_ms); };
+  const auto first = made(3'600'000);
   json_parser parser;
-  const auto body = parser.parse(first[0].body);
+  const auto body = parser.parse(first.body);
   REQUIRE(body.has_value());
   std::uint64_t from = 0, to = 0, points = 0, inserted = 1;
   CHECK((*body)["from"].get_uint64(from));
@@ -250,12 +220,8 @@ TEST_CASE("gauge reports: the same totals, nothing added, one key for each hour"
   CHECK((*body)["deltas"]["vectors_inserted"].get_uint64(inserted));
   CHECK(std::array{from, to, points, inserted} == std::array<std::uint64_t, 4>{8, 8, 15, 0});
   CHECK((*body)["timestamp"].as_string() == "1970-01-01T01:00:00.000Z");
-  CHECK(made(3'600'000, false)[0].body == first[0].body);
-  CHECK(made(7'200'000, false)[0].idempotency_key != first[0].idempotency_key);
-  const auto each = made(3'600'000, true);
-  REQUIRE(each.size() == 2);  // those that did not change, too
-  CHECK(each[0].idempotency_key != each[1].idempotency_key);
-  CHECK(each[0].idempotency_key != made(7'200'000, true)[0].idempotency_key);
+  CHECK(made(3'600'000).body == first.body);
+  CHECK(made(7'200'000).idempotency_key != first.idempotency_key);
 }
 
 TEST_CASE("limits: HiveHub's word holds until its lease ends, or for so long; then the rule") {

@@ -31,7 +31,7 @@ struct key_record {
   std::string digest;  ///< of the secret
   std::string kind = "api";
   wanted_grant grant;
-  std::string user_id;               ///< who made it
+  std::string user_id;               ///< who made it: a user, or a key by its id
   std::optional<tenant_id> tenant;   ///< none: not bound
   rate_limits own_limits;
   std::int64_t created_at = 0;

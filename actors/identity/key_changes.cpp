@@ -1,9 +1,11 @@
 #include "actors/identity/key_changes.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "actors/identity/account_scopes.hpp"
 #include "actors/identity/key_bounds.hpp"
+#include "actors/identity/key_lineage.hpp"
 #include "base/limits.hpp"
 #include "storage/log/operation.hpp"
 
@@ -12,6 +14,12 @@ namespace {
 
 put_record_op put_key(const std::string& id, const key_record& record, std::uint64_t if_version) {
   return put_record_op{std::string(keys_space), id, encode_key(record), if_version};
+}
+
+put_record_op with_creator(const live_key& key, const std::string& creator) {
+  auto record = key.record;
+  record.user_id = creator;
+  return put_key(key.id, record, key.version);
 }
 
 /// Who revoked the key meanwhile sees it gone; who changed it, that they were two.
@@ -71,10 +79,11 @@ boost::asio::awaitable<result<made_key>> key_changes::create(const principal& by
   if (auto said = check_new_owner(book_, *tenant, wanted.as_operator); !said) co_return said.error();
   std::vector<operation> changes;
   std::size_t of_tenant = 0;
-  for (const auto& key : book_.keys()) {
+  const auto all = book_.keys();
+  for (const auto& key : all) {
     if (key->record.tenant != *tenant) continue;
     const bool replaced = !key->record.rotated_to.empty() && key->record.grace_until <= now_s();
-    if (replaced)
+    if (replaced && keys_created_by(all, *key).empty())  // else it links them to its own creator
       changes.push_back(erase_record_op{std::string(keys_space), key->id});
     else
       ++of_tenant;
@@ -86,7 +95,7 @@ boost::asio::awaitable<result<made_key>> key_changes::create(const principal& by
   record.digest = fresh.digest;
   record.kind = std::move(wanted.kind);
   record.grant = std::move(wanted.grant);
-  record.user_id = by.user_id.empty() ? by.key_id : by.user_id;
+  record.user_id = by.key_id;  // of a token, its user's id
   record.tenant = *tenant;
   record.scope = scope_of_new_account(book_, by, *tenant);
   record.own_limits = wanted.own_limits;
@@ -98,6 +107,11 @@ boost::asio::awaitable<result<made_key>> key_changes::create(const principal& by
   if (auto done = co_await records_.write(std::move(changes), true); !done) co_return done.error();
   auto key = book_.find_key(fresh.id);
   if (!key) co_return failure(ec::key_not_found);  // revoked already
+  // The creator's revocation may have entered the log first, and missed the new key.
+  if (by.kind == principal_kind::local_key && !book_.find_key(by.key_id)) {
+    if (auto done = co_await revoke(by, fresh.id); !done) co_return done.error();
+    co_return failure(ec::auth_invalid_key);
+  }
   co_return made_key{fresh.text, std::move(key)};
 }
 
@@ -133,6 +147,7 @@ boost::asio::awaitable<result<rotated_key>> key_changes::rotate(const principal&
   std::vector<operation> changes;
   changes.push_back(put_key(fresh.id, record, 0));
   changes.push_back(put_key(id, old, (*key)->version));
+  for (const auto& created : keys_created_by(book_.keys(), **key)) changes.push_back(with_creator(*created, fresh.id));
   if (auto done = co_await records_.write(std::move(changes), true); !done) co_return changed_meanwhile(done.error());
   auto live = book_.find_key(fresh.id);
   if (!live) co_return failure(ec::key_not_found);
@@ -140,11 +155,25 @@ boost::asio::awaitable<result<rotated_key>> key_changes::rotate(const principal&
 }
 
 boost::asio::awaitable<result<void>> key_changes::revoke(const principal& by, std::string id) {
-  if (const auto key = find(by, id); !key) co_return key.error();
-  std::vector<operation> changes;
-  changes.push_back(erase_record_op{std::string(keys_space), std::move(id)});
-  constexpr bool grows = false;  // a full disk keeps no key alive
-  co_return co_await records_.write(std::move(changes), grows);
+  const auto key = find(by, id);
+  if (!key) co_return key.error();
+  std::vector<live_key_ptr> revoked{*key};
+  std::vector<operation> changes{erase_record_op{std::string(keys_space), id}};
+  // Later rounds find the keys that were created while the one before was on its way.
+  while (true) {
+    for (const auto& one : descendants_of(book_.keys(), revoked, by.key_id)) {
+      if (one->id == by.key_id) {
+        changes.push_back(with_creator(*one, (*key)->record.user_id));  // a key may retire its creator
+      } else {
+        changes.push_back(erase_record_op{std::string(keys_space), one->id});
+        revoked.push_back(one);
+      }
+    }
+    if (changes.empty()) co_return result<void>();
+    constexpr bool grows = false;  // a full disk keeps no key alive
+    auto writing = records_.write(std::exchange(changes, {}), grows);
+    if (auto done = co_await std::move(writing); !done) co_return changed_meanwhile(done.error());
+  }
 }
 
 }  // namespace waggle

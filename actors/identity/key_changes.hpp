@@ -42,7 +42,7 @@ class key_changes {
   boost::asio::awaitable<result<live_key_ptr>> change(const principal& by, std::string id, wanted_grant wanted);
   /// A new key with the same rights; the old one works until the grace is over. CONFLICT: it is being replaced already.
   boost::asio::awaitable<result<rotated_key>> rotate(const principal& by, std::string id);
-  /// Effective everywhere when answered.
+  /// With the keys that descend from it, but for the caller's and its descendants. Effective everywhere when answered.
   boost::asio::awaitable<result<void>> revoke(const principal& by, std::string id);
 
  private:

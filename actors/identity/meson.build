@@ -1,7 +1,7 @@
 local_identity_deps = [auth_dep, json_dep, argon2_dep, client_dep, config_dep, metrics_dep]
 local_identity_lib = static_library('waggle_local_identity',
   custom_target(kwargs: core_unit, output: 'identity_cores.unity.cpp', input: [
-    'identity_book.cpp', 'identity_records.cpp', 'jwt.cpp', 'key_bounds.cpp', 'key_scopes.cpp', 'local_key.cpp', 'local_permissions.cpp',
+    'identity_book.cpp', 'identity_records.cpp', 'jwt.cpp', 'key_bounds.cpp', 'key_lineage.cpp', 'key_scopes.cpp', 'local_key.cpp', 'local_permissions.cpp',
     'login_guard.cpp', 'password.cpp']),
   custom_target(kwargs: async_unit, output: 'local_identity.unity.cpp', input: [
     'first_start.cpp', 'key_changes.cpp', 'local_identity.cpp', 'password_hasher.cpp', 'sessions.cpp',

@@ -88,6 +88,8 @@ faiss_dep = declare_dependency(dependencies: [
   cpp.find_library('faiss'), dependency('openblas'), cpp.find_library('gomp', required: false)])
 icu_dep = [dependency('icu-uc'), dependency('icu-i18n')]
 stemmer_dep = cpp.find_library('stemmer')
+uchardet_dep = dependency('uchardet')
+pugixml_dep = dependency('pugixml')
 yaml_dep = dependency('yaml-cpp')
 spdlog_dep = dependency('spdlog')
 fmt_dep = dependency('fmt')

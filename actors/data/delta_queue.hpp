@@ -6,8 +6,8 @@
 #include <memory>
 
 #include "actors/runtime/message.hpp"
+#include "base/function_ref.hpp"
 #include "storage/apply/deltas.hpp"
-#include "storage/kv/function_ref.hpp"
 #include "storage/shard/shard_core.hpp"
 
 namespace waggle {

@@ -3,7 +3,7 @@
 #include <cstdint>
 
 #include "actors/protocol/write_command.hpp"
-#include "storage/kv/function_ref.hpp"
+#include "base/function_ref.hpp"
 
 namespace waggle {
 

@@ -8,6 +8,7 @@
 
 #include "actors/identity/password.hpp"
 #include "base/crypto.hpp"
+#include "base/fsync_directory.hpp"
 #include "config/values.hpp"
 #include "storage/seal/secret_file.hpp"
 
@@ -37,11 +38,7 @@ result<void> write_private(const std::filesystem::path& path, const std::string&
   ::close(file);
   if (!good) return io(temporary, "write");
   if (::rename(temporary.c_str(), path.c_str()) != 0) return io(path, "make");
-  const int directory = ::open(path.parent_path().c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  if (directory < 0) return io(path.parent_path(), "open");
-  const bool synced = ::fsync(directory) == 0;
-  ::close(directory);
-  if (!synced) return io(path.parent_path(), "sync");
+  if (!fsync_directory(path.parent_path().c_str())) return io(path.parent_path(), "sync");
   return {};
 }
 }  // namespace

@@ -1,7 +1,7 @@
 #include "actors/identity/key_bounds.hpp"
 
+#include "base/datetime.hpp"
 #include "base/text_out.hpp"
-#include "storage/payload/datetime.hpp"
 
 namespace waggle {
 namespace {

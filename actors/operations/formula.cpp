@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "actors/operations/known_members.hpp"
-#include "storage/payload/datetime.hpp"
+#include "base/datetime.hpp"
 #include "storage/payload/filter.hpp"
 #include "storage/payload/filter_builder.hpp"
 #include "storage/payload/filter_tree.hpp"

@@ -7,10 +7,10 @@
 #include <optional>
 
 #include "base/clock.hpp"
+#include "base/function_ref.hpp"
 #include "cluster/raft/message_codec.hpp"
 #include "cluster/raft/raft_core.hpp"
 #include "cluster/raft/raft_log.hpp"
-#include "storage/kv/function_ref.hpp"
 
 namespace waggle {
 

@@ -18,7 +18,7 @@ result<std::string> time_of(const http_request& http, std::string_view name, std
   if (first && second && *first != *second) return failure::validation(alias, "contradicts " + std::string(name));
   if (!first && !second) return std::string();
   auto time = read_audit_time(first ? *first : *second);
-  if (!time) return failure::validation(first ? name : alias, "must be a time in UTC: 2026-01-31 or 2026-01-31T12:00:00Z");
+  if (!time) return failure::validation(first ? name : alias, "must be a time such as 2026-01-31 or 2026-01-31T12:00:00Z");
   return std::move(*time);
 }
 

@@ -1,8 +1,8 @@
 // Going back in a tenant's own past: where to, and what a request says of it (contract backup.md §8).
 #include "actors/backup/backup_service.hpp"
+#include "base/datetime.hpp"
 #include "net/admin/handlers.hpp"
 #include "net/admin/requests.hpp"
-#include "storage/payload/datetime.hpp"
 
 namespace waggle::rest {
 using namespace backup_requests;

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "storage/payload/datetime.hpp"
+#include "base/datetime.hpp"
 
 namespace waggle::rest {
 namespace {

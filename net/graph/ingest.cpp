@@ -32,7 +32,7 @@ failure item_failure(ec code, const std::string& field, std::string_view reason)
 
 /// Passes each item of a list to `take`, and names the item in what goes wrong.
 result<void> each_item(rest::decoder& body, std::string_view list, rest::aliases members,
-                       gq::function_ref<void(rest::decoder&)> take) {
+                       function_ref<void(rest::decoder&)> take) {
   if (!body.member({list}).present()) return {};
   const auto items = body.array({list});
   if (body.failed()) return body.fault();

@@ -3,7 +3,7 @@ grpc_codec_lib = static_library('waggle_grpc_codec',
   custom_target(kwargs: core_unit, output: 'grpc_codec.unity.cpp', input: [
     'collection_messages.cpp', 'methods.cpp', 'parsed_message.cpp', 'point_messages.cpp',
     'query_messages.cpp', 'request_decoder.cpp', 'response_encoder.cpp', 'schema.cpp', 'shared_messages.cpp',
-    'status.cpp', 'timestamp.cpp']),
+    'status.cpp']),
   include_directories: root_inc, dependencies: [base_dep, http_reading_dep])
 grpc_codec_dep = declare_dependency(link_with: grpc_codec_lib, dependencies: [base_dep, http_reading_dep])
 grpc_typed_lib = static_library('waggle_grpc_typed',

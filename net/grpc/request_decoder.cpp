@@ -10,11 +10,11 @@
 #include <utility>
 #include <vector>
 
+#include "base/datetime.hpp"
 #include "base/limits.hpp"
 #include "base/names.hpp"
+#include "base/url.hpp"
 #include "net/grpc/parsed_message.hpp"
-#include "net/grpc/timestamp.hpp"
-#include "net/http/target.hpp"
 
 namespace waggle::grpc {
 namespace {
@@ -309,9 +309,11 @@ class request_decoder {
     const auto number = [&](std::string_view name) {
       return static_cast<std::int64_t>(given.value(given.named(name)).bits);
     };
-    const auto text = to_rfc3339({number("seconds"), number("nanos")});
-    if (!text) throw invalid_message("is not a time in the years 1 to 9999");
-    json_.text(*text);
+    constexpr instant year_one{-62'135'596'800, 0};
+    const instant at{number("seconds"), number("nanos")};
+    if (at < year_one || at > last_instant || at.nanoseconds < 0 || at.nanoseconds > last_instant.nanoseconds)
+      throw invalid_message("is not a time in the years 1 to 9999");
+    json_.text(format_instant("%E4Y-%m-%dT%H:%M:%E9SZ", at));
   }
 
   void write_shard_keys(const parsed_message& given) {

@@ -7,8 +7,8 @@
 #include <limits>
 #include <string_view>
 
+#include "base/datetime.hpp"
 #include "net/grpc/protobuf.hpp"
-#include "net/grpc/timestamp.hpp"
 
 namespace waggle::grpc {
 namespace {
@@ -40,7 +40,7 @@ float float_of(const json_value& json) {
 bool fits_field(const field& f, const json_value& json);
 
 bool fits_message(const message& type, const json_value& json) {
-  if (type.custom == custom_form::timestamp) return json.is_string() && from_rfc3339(json.as_string());
+  if (type.custom == custom_form::timestamp) return json.is_string() && parse_instant(json.as_string());
   if (type.custom != custom_form::none && json.is_string()) return true;
   if (type.fields.empty() && !type.when_empty.empty()) return json.to_text() == type.when_empty;
   if (type.bare)
@@ -128,9 +128,9 @@ class response_encoder {
       write_text(to, 1, text);  // one language
     } else if (form == custom_form::optimizer_status) {
       to.add_bool(1, text == "ok");
-    } else if (const auto at = from_rfc3339(text)) {
-      to.add_int64(1, at->seconds);
-      to.add_int64(2, at->nanos);
+    } else if (const auto at = parse_instant(text)) {
+      to.add_int64(1, at->unix_seconds);
+      to.add_int64(2, at->nanoseconds);
     }
   }
 

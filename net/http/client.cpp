@@ -17,6 +17,7 @@
 #include <mutex>
 #include <tuple>
 
+#include "base/url.hpp"
 #include "net/http/chunk_end_guard.hpp"
 #include "net/http/growing_body.hpp"
 #include "net/http/https_proxy.hpp"
@@ -298,29 +299,14 @@ std::string host_header(const http_client_url& url) {
 }
 
 result<http_client_url> parse_http_url(std::string_view url) {
-  http_client_url parts;
-  if (url.starts_with("https://"))
-    parts.tls = true, url.remove_prefix(8);
-  else if (url.starts_with("http://"))
-    url.remove_prefix(7);
-  else
-    return failure::validation("url", "must begin with http:// or https://");
-  for (const unsigned char c : url)
-    if (c <= ' ' || c == 127) return failure::validation("url", "must not hold spaces or control characters");
-  const auto slash = url.find_first_of("/?#");
-  const auto authority = url.substr(0, slash);
-  parts.target = slash == url.npos ? "/" : std::string(url.substr(slash, url.find('#') - slash));
-  if (!parts.target.starts_with('/')) parts.target.insert(0, "/");
-  if (authority.find('@') != authority.npos) return failure::validation("url", "must not hold a user name");
-  const auto colon = authority.rfind(':');
-  const bool has_port = colon != authority.npos && authority.find(']', colon) == authority.npos;
-  parts.host = has_port ? authority.substr(0, colon) : authority;
-  parts.port = has_port ? std::string(authority.substr(colon + 1)) : parts.tls ? "443" : "80";
-  if (parts.port.empty() || parts.port.find_first_not_of("0123456789") != std::string::npos)
-    return failure::validation("url", "has a port that is not a number");
-  if (parts.host.starts_with('[') && parts.host.ends_with(']')) parts.host = parts.host.substr(1, parts.host.size() - 2);
-  if (parts.host.empty()) return failure::validation("url", "has no host");
-  return parts;
+  const auto parts = split_url(url);
+  if (!parts) return failure::validation("url", parts.error().message);
+  http_client_url out;
+  out.tls = parts->tls;
+  out.host = parts->host;
+  out.port = !parts->port.empty() ? parts->port : out.tls ? "443" : "80";
+  out.target = parts->rest.starts_with('/') ? parts->rest : "/" + parts->rest;
+  return out;
 }
 
 struct http_client::core {

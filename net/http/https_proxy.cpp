@@ -1,13 +1,12 @@
 #include "net/http/https_proxy.hpp"
 
-#include <openssl/evp.h>
-
 #include <algorithm>
 #include <cstdlib>
 #include <string_view>
 
 #include "auth/ip_address.hpp"
-#include "net/http/target.hpp"
+#include "base/crypto.hpp"
+#include "base/url.hpp"
 
 namespace waggle {
 namespace {
@@ -37,10 +36,7 @@ bool matches_exception(std::string_view entry, const http_client_url& target) {
 
 std::string basic_authorization(std::string credentials) {
   if (credentials.find(':') == std::string::npos) credentials += ':';
-  std::string encoded((credentials.size() + 2) / 3 * 4, '\0');
-  EVP_EncodeBlock(reinterpret_cast<unsigned char*>(encoded.data()),
-                  reinterpret_cast<const unsigned char*>(credentials.data()), static_cast<int>(credentials.size()));
-  return "Basic " + encoded;
+  return "Basic " + base64_encode(credentials);
 }
 
 failure invalid_proxy() {

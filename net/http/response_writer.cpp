@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <boost/beast/http/status.hpp>
 #include <charconv>
-#include <ctime>
 #include <iterator>
 
+#include "base/datetime.hpp"
 #include "base/plain_text.hpp"
 
 namespace waggle {
@@ -60,13 +60,8 @@ constexpr std::string_view exposed_headers =
 void response_writer::set_time(std::int64_t unix_seconds) {
   if (unix_seconds == time_) return;
   time_ = unix_seconds;
-  const std::time_t t = unix_seconds;
-  std::tm tm{};
-  gmtime_r(&t, &tm);
-  char date[64];
   // The C locale's names are the ones RFC 9110 §5.6.7 asks for; the process never calls setlocale.
-  const auto size = std::strftime(date, sizeof date, "Date: %a, %d %b %Y %H:%M:%S GMT\r\n", &tm);
-  standard_.assign(date, size).append(security_headers);
+  standard_ = format_instant("Date: %a, %d %b %Y %H:%M:%S GMT\r\n", {unix_seconds}).append(security_headers);
 }
 
 void response_writer::append_head(std::string& out, const http_response& response, const response_facts& facts) const {

@@ -4,18 +4,11 @@
 #include <charconv>
 
 #include "base/limits.hpp"
-#include "base/names.hpp"
+#include "base/url.hpp"
 #include "base/uuid.hpp"
 
 namespace waggle {
 namespace {
-int hex_value(char c) {
-  if (c >= '0' && c <= '9') return c - '0';
-  if (c >= 'a' && c <= 'f') return c - 'a' + 10;
-  if (c >= 'A' && c <= 'F') return c - 'A' + 10;
-  return -1;
-}
-
 char ascii_lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
 
 failure bad_target(std::string_view why) { return failure(ec::bad_request, std::string(why)); }
@@ -103,42 +96,6 @@ std::optional<std::string_view> http_request::parameter(std::string_view name) c
   for (const auto& p : parameters)
     if (p.name == name) return p.value;
   return std::nullopt;
-}
-
-bool percent_decode(std::string_view text, bool plus_is_space, std::string& out) {
-  out.clear();
-  bool ascii = true;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    char c = text[i];
-    if (c == '%') {
-      if (i + 2 >= text.size()) return false;
-      const int high = hex_value(text[i + 1]), low = hex_value(text[i + 2]);
-      if (high < 0 || low < 0) return false;
-      c = static_cast<char>(high << 4 | low);
-      i += 2;
-    } else if (c == '+' && plus_is_space) {
-      c = ' ';
-    }
-    if (c == '\0') return false;
-    ascii = ascii && static_cast<unsigned char>(c) < 0x80;
-    out += c;
-  }
-  return ascii || is_utf8(out);
-}
-
-std::string percent_encode(std::string_view text) {
-  constexpr char digits[] = "0123456789ABCDEF";
-  std::string out;
-  for (const char c : text) {
-    const bool plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || std::string_view("-._~").find(c) != std::string_view::npos;
-    if (plain) {
-      out += c;
-      continue;
-    }
-    const auto byte = static_cast<unsigned char>(c);
-    out.append({'%', digits[byte >> 4], digits[byte & 15]});
-  }
-  return out;
 }
 
 result<void> read_target(http_request& request, std::string_view& authority) {

@@ -8,13 +8,6 @@
 
 namespace waggle {
 
-/// Decodes %XX once; '+' becomes a space when `plus_is_space`. False when an escape is incomplete or not hexadecimal,
-/// or the result holds NUL or is not UTF-8.
-bool percent_decode(std::string_view text, bool plus_is_space, std::string& out);
-
-/// As one segment of a path: all but letters, digits and -._~ as %XX.
-std::string percent_encode(std::string_view text);
-
 /// Fills raw_path, raw_query, segments and parameters from `request.target` (origin form, absolute form or "*").
 /// `authority` receives the authority of an absolute form, else stays empty. 400 on anything malformed.
 result<void> read_target(http_request& request, std::string_view& authority);

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 #include <cctype>
-#include <ctime>
 #include <iterator>
 
+#include "base/datetime.hpp"
 #include "base/json.hpp"
 #include "base/text_out.hpp"
 #include "base/uuid.hpp"
@@ -23,16 +23,11 @@ std::string_view text_of(const json_value& object, std::string_view name) {
   return v.is_string() ? v.as_string() : std::string_view{};
 }
 
-/// The first 19 characters of an RFC 3339 time in UTC, which sort by time; "" stays "".
+/// An RFC 3339 time in UTC and whole seconds, so that it sorts by time; "" stays "".
 std::optional<std::string> read_time(std::string_view text) {
-  constexpr std::string_view shape = "0000-00-00T00:00:00";
   if (text.empty()) return std::string();
-  if (text.size() <= shape.size() || !(text.ends_with('Z') || text.ends_with("+00:00"))) return std::nullopt;
-  for (std::size_t i = 0; i < shape.size(); ++i) {
-    const bool digit = text[i] >= '0' && text[i] <= '9';
-    if (shape[i] == '0' ? !digit : text[i] != shape[i]) return std::nullopt;
-  }
-  return std::string(text.substr(0, shape.size()));
+  const auto at = parse_instant(text, true);
+  return at ? std::optional(format_instant("%E4Y-%m-%dT%H:%M:%S", {std::min(*at, last_instant).unix_seconds})) : std::nullopt;
 }
 
 result<permission_set> read_permissions(const json_value& list) {
@@ -44,14 +39,6 @@ result<permission_set> read_permissions(const json_value& list) {
     if (const auto p = parse_hub_permission(word.as_string())) out.add(*p);
   }
   return out;
-}
-
-/// Of an RFC 3339 time in UTC, without its fraction.
-std::optional<std::int64_t> unix_ms_of(std::string_view text) {
-  const auto whole = read_time(text);
-  std::tm tm{};
-  if (!whole || !strptime(whole->c_str(), "%Y-%m-%dT%H:%M:%S", &tm)) return std::nullopt;
-  return 1000 * static_cast<std::int64_t>(timegm(&tm));
 }
 
 /// An override that is not understood is none: it can only lower.
@@ -173,7 +160,7 @@ result<key_verdict> read_key_answer(int status, std::string_view body, std::stri
   who->deprecated = rotation == "deprecated" || rotation == "rotating";
   who->deprecated_until = text_of(*root, "rotation_expires_at");
   const auto expires = read_time(text_of(*root, "expires_at"));
-  if (!expires) return malformed("expires_at is no time in UTC");
+  if (!expires) return malformed("expires_at is no RFC 3339 time");
   who->expires_at = *expires;
   // The end of its grace is its end, also while the answer is remembered.
   if (const auto grace = read_time(who->deprecated_until); who->deprecated && grace && !grace->empty())
@@ -251,9 +238,9 @@ result<hub_verdict<hub_quota>> read_quota_answer(int status, std::string_view bo
   if (!good) return malformed("a limit is neither a number nor null");
   const auto lease = (*parsed)["lease"].is_object() ? (*parsed)["lease"] : root["lease"];
   if (const auto expires = lease["expires_at"]; expires.present()) {
-    const auto at = expires.is_string() ? unix_ms_of(expires.as_string()) : std::nullopt;
-    if (!at) return malformed("lease.expires_at is no time in UTC");
-    q.expires_ms = *at;
+    const auto at = expires.is_string() ? parse_instant(expires.as_string(), true) : std::nullopt;
+    if (!at) return malformed("lease.expires_at is no RFC 3339 time");
+    q.expires_ms = 1000 * at->unix_seconds;
   }
   return out;
 }

@@ -4,7 +4,7 @@
 
 #include "actors/operations/point_reads.hpp"
 #include "base/text_out.hpp"
-#include "net/http/target.hpp"
+#include "base/url.hpp"
 #include "net/mcp/refusal.hpp"
 #include "net/mcp/turn.hpp"
 #include "net/rest/collection_calls.hpp"

@@ -2,12 +2,14 @@
 
 #include <algorithm>
 #include <boost/asio/ip/address.hpp>
+#include <pugixml.hpp>
 #include <random>
 
 #include "actors/runtime/async_event.hpp"
 #include "actors/runtime/jobs.hpp"
 #include "base/crypto.hpp"
 #include "base/log.hpp"
+#include "base/url.hpp"
 #include "net/http/content_md5.hpp"
 #include "net/objects/request_signature.hpp"
 
@@ -20,22 +22,11 @@ constexpr int control_timeout_ms = 30'000;  ///< of a request that transfers no 
 constexpr std::size_t plain_answer_bytes_max = 1u << 20;
 constexpr std::size_t parts_max = 10'000;  ///< the protocol's
 
-/// What is between <name> and </name>, from `at` on, which goes behind it. These answers have no attributes in the elements that are read here.
-std::optional<std::string> text_in(std::string_view xml, std::string_view name, std::size_t& at) {
-  const auto open = "<" + std::string(name) + ">", close = "</" + std::string(name) + ">";
-  const auto begin = xml.find(open, at);
-  const auto end = begin == xml.npos ? xml.npos : xml.find(close, begin);
-  if (end == xml.npos) return std::nullopt;
-  at = end + close.size();
-  std::string out(xml.substr(begin + open.size(), end - begin - open.size()));
-  constexpr std::pair<std::string_view, char> entities[] = {{"&quot;", '"'}, {"&#34;", '"'}, {"&apos;", '\''}, {"&lt;", '<'}, {"&gt;", '>'}, {"&amp;", '&'}};
-  for (const auto& [written, meant] : entities)
-    for (auto found = out.find(written); found != out.npos; found = out.find(written, found + 1)) out.replace(found, written.size(), 1, meant);
-  return out;
-}
-std::string text_in(std::string_view xml, std::string_view name) {
-  std::size_t at = 0;
-  return text_in(xml, name, at).value_or("");
+/// Empty if the body is no XML.
+pugi::xml_document xml_of(std::string_view body) {
+  pugi::xml_document document;
+  document.load_buffer(body.data(), body.size());
+  return document;
 }
 
 /// Full jitter: many nodes that lost the same service don't come back at the same time.
@@ -90,7 +81,7 @@ result<http_client_request> bucket::compose(const question& what, const s3_crede
   std::string path = out.url.target.substr(0, out.url.target.find('?'));
   while (path.ends_with('/')) path.pop_back();
   if (path_style) path += "/" + config_.bucket;
-  path += "/" + objects::encode(what.key, true);
+  path += "/" + percent_encode(what.key, "/");
   if (what.key.empty() && path_style) path.pop_back();
   const auto date = objects::date_of(time_.unix_ms());
   const auto sha256 = what.content.sha256.empty() ? sha256_hex(what.content.bytes) : what.content.sha256;
@@ -135,11 +126,12 @@ bucket::reply<http_client_reply> bucket::ask(question what) {
       continue;
     }
     // Making one object of many parts may fail behind a status of 200.
-    const bool failed_late = answer->status == 200 && what.method == "POST" && answer->body.find("<Error>") != std::string::npos;
+    const bool failed_late = answer->status == 200 && what.method == "POST" && xml_of(answer->body).child("Error");
     if (answer->status / 100 == 2 && !failed_late) co_return std::move(*answer);
-    const auto code = text_in(answer->body, "Code");
+    const auto xml = xml_of(answer->body);
+    const std::string code = xml.document_element().child_value("Code");
     if ((answer->status == 404 && code != "NoSuchBucket") || answer->status == 416) co_return std::move(*answer);
-    why = "status " + std::to_string(answer->status) + " " + code + ": " + text_in(answer->body, "Message");
+    why = "status " + std::to_string(answer->status) + " " + code + ": " + xml.document_element().child_value("Message");
     if (what.cleanup && (answer->status == 403 || answer->status == 501)) {
       if (!warned_of_cleanup_.exchange(true))
         log_event(log_level::warn, "backups", "interrupted uploads cannot be cleaned up",
@@ -167,7 +159,7 @@ bucket::reply<void> bucket::put(std::string key, std::uint64_t bytes, source fro
   question begin{"POST", key, {{"uploads", ""}}};
   const auto begun = co_await ask(std::move(begin));
   if (!begun) co_return begun.error();
-  const auto upload = text_in(begun->body, "UploadId");
+  const std::string upload = xml_of(begun->body).document_element().child_value("UploadId");
   if (upload.empty()) co_return no_answer("the multipart upload was refused: status " + std::to_string(begun->status));
   auto done = co_await put_parts(key, upload, bytes, from, stop);
   if (done) co_return done;
@@ -246,9 +238,10 @@ bucket::reply<void> bucket::give_up_all(std::string key) {
   const auto all = co_await ask(std::move(what));
   if (!all) co_return all.error();
   if (all->status == 404) co_return no_answer("there is no such bucket");
-  for (std::size_t at = 0; auto one = text_in(all->body, "Upload", at);) {
-    auto upload = text_in(*one, "UploadId");
-    if (text_in(*one, "Key") != key) continue;
+  const auto listing = xml_of(all->body);
+  for (const auto one : listing.document_element().children("Upload")) {
+    if (one.child_value("Key") != key) continue;
+    std::string upload = one.child_value("UploadId");
     if (auto done = co_await give_up(key, std::move(upload)); !done) co_return done;
   }
   co_return result<void>();

@@ -4,7 +4,8 @@
 #include <cctype>
 
 #include "base/crypto.hpp"
-#include "base/text_out.hpp"
+#include "base/datetime.hpp"
+#include "base/url.hpp"
 
 namespace waggle::objects {
 namespace {
@@ -42,23 +43,10 @@ std::string names_of(const std::vector<http_header>& headers) {
 }
 }  // namespace
 
-std::string encode(std::string_view text, bool slashes) {
-  constexpr char digits[] = "0123456789ABCDEF";
-  std::string out;
-  for (const unsigned char c : text) {
-    const bool stays = (c < 0x80 && std::isalnum(c)) || c == '-' || c == '.' || c == '_' || c == '~' || (slashes && c == '/');
-    if (stays)
-      out += static_cast<char>(c);
-    else
-      out.append({'%', digits[c >> 4], digits[c & 15]});
-  }
-  return out;
-}
-
 std::string query_of(std::vector<std::pair<std::string, std::string>> query) {
   for (auto& [name, value] : query) {
-    name = encode(name, false);
-    value = encode(value, false);
+    name = percent_encode(name);
+    value = percent_encode(value);
   }
   std::ranges::sort(query);
   std::string out;
@@ -88,11 +76,6 @@ std::string authorization(const signed_parts& of, const signing_key& key, std::s
   return out.append(",Signature=").append(hmac_sha256_hex(secret, text));
 }
 
-std::string date_of(std::int64_t unix_ms) {
-  std::string out;
-  for (const char c : format_rfc3339(unix_ms).substr(0, 19))  // "2013-05-24T00:00:00"
-    if (c != '-' && c != ':') out += c;
-  return out + "Z";
-}
+std::string date_of(std::int64_t unix_ms) { return format_instant("%Y%m%dT%H%M%SZ", {unix_ms / 1000}); }
 
 }  // namespace waggle::objects

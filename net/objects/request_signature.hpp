@@ -21,8 +21,6 @@ struct signed_parts {
   std::string_view payload_sha256;                         ///< lower-case hex
 };
 
-/// All but letters, digits and `-._~` as %XX; `slashes` stay if they are to.
-std::string encode(std::string_view text, bool slashes);
 /// "a=1&b=", by name: as it is signed, and may be sent.
 std::string query_of(std::vector<std::pair<std::string, std::string>> query);
 

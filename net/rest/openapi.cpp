@@ -6,7 +6,7 @@
 
 #include "base/json.hpp"
 #include "base/text_out.hpp"
-#include "net/http/target.hpp"
+#include "base/url.hpp"
 #include "net/rest/route_schemas.hpp"
 #include "net/rest/schema_notation.hpp"
 

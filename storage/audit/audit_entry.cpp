@@ -2,6 +2,7 @@
 
 #include <initializer_list>
 
+#include "base/datetime.hpp"
 #include "base/text_out.hpp"
 
 namespace waggle {
@@ -44,18 +45,11 @@ void write_members(json_writer& w, json_value record, std::initializer_list<std:
 }  // namespace
 
 std::optional<std::string> read_audit_time(std::string_view text) {
-  constexpr std::string_view shape = "0000-00-00T00:00:00.000";
-  constexpr std::size_t day_bytes = 10, seconds_bytes = 19;
-  const bool day = text.size() == day_bytes;
-  if (!day && !text.ends_with('Z')) return std::nullopt;
-  if (!day) text.remove_suffix(1);
-  const bool whole = day || text.size() == seconds_bytes || (text.size() > seconds_bytes + 1 && text.size() <= shape.size());
-  if (!whole) return std::nullopt;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    const bool digit = text[i] >= '0' && text[i] <= '9';
-    if (shape[i] == '0' ? !digit : text[i] != shape[i]) return std::nullopt;
-  }
-  return std::string(text);
+  const auto at = parse_instant(text);
+  if (!at) return std::nullopt;
+  auto time = format_rfc3339(at->unix_ms());
+  time.pop_back();
+  return time;
 }
 
 audit_line_filter::audit_line_filter(const audit_query& query) {

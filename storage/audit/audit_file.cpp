@@ -10,6 +10,7 @@
 #include <fstream>
 #include <vector>
 
+#include "base/fsync_directory.hpp"
 #include "base/log.hpp"
 
 namespace waggle {
@@ -24,13 +25,6 @@ audit_record chain_record(std::string_view event, std::int64_t now_ms) {
   record.unix_ms = now_ms;
   record.event = event;
   return record;
-}
-
-void sync_directory(const fs::path& directory) {
-  const int fd = ::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  if (fd < 0) return;
-  ::fsync(fd);
-  ::close(fd);
 }
 
 /// The first line of a file.
@@ -110,7 +104,7 @@ result<void> audit_file::use(const fs::path& file) {
     if (fd >= 0) ::close(fd);
     return why;
   }
-  if (fresh) sync_directory(options_.directory);
+  if (fresh) fsync_directory(options_.directory.c_str());
   if (fd_ >= 0) ::close(fd_);
   fd_ = fd;
   name_ = file.filename().string();

@@ -7,8 +7,9 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
-#include <ctime>
 
+#include "base/datetime.hpp"
+#include "base/text_out.hpp"
 #include "storage/audit/audit_verify.hpp"
 
 namespace waggle {
@@ -21,12 +22,8 @@ std::string_view day_of(std::string_view file) { return file.substr(name_begin.s
 
 /// The day after which the files hold nothing from before `time`: what was made before midnight may be written after it.
 std::string last_day_for(const std::string& time) {
-  std::tm day{};
-  if (!::strptime(time.substr(0, day_bytes).c_str(), "%Y-%m-%d", &day)) return {};
-  const std::time_t next = ::timegm(&day) + 86'400;
-  char text[day_bytes + 1] = {};
-  ::gmtime_r(&next, &day);
-  return std::string(text, std::strftime(text, sizeof text, "%Y-%m-%d", &day));
+  const auto day = parse_instant(time.substr(0, day_bytes));
+  return day ? format_rfc3339(day->unix_ms() + 86'400'000).substr(0, day_bytes) : std::string();
 }
 
 class descriptor {

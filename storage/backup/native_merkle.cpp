@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "base/checksum.hpp"
-#include "base/hex.hpp"
 
 namespace waggle {
 namespace {
@@ -38,12 +37,6 @@ merkle_root::hash merkle_root::take() {
   auto root = full_.back();
   for (full_.pop_back(); !full_.empty(); full_.pop_back()) root = joined(full_.back(), root);
   return root;
-}
-
-std::string to_hex(const merkle_root::hash& root) {
-  std::string out;
-  append_hex(out, root);
-  return out;
 }
 
 }  // namespace waggle

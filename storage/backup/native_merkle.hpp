@@ -7,6 +7,8 @@
 #include <string_view>
 #include <vector>
 
+#include "base/hex.hpp"
+
 namespace waggle {
 
 class merkle_root {
@@ -23,8 +25,5 @@ class merkle_root {
   std::vector<hash> full_;  ///< roots of full trees, the largest first; their sizes are the bits of `leaves_`
   std::uint64_t leaves_ = 0;
 };
-
-/// Lower-case hex.
-std::string to_hex(const merkle_root::hash& root);
 
 }  // namespace waggle

@@ -19,7 +19,7 @@ constexpr auto english_stop_words = std::to_array<std::string_view>(
      "in",  "into",  "is",   "it",    "no",    "not",  "of",   "on",  "or",  "such", "that",
      "the", "their", "then", "there", "these", "they", "this", "to",  "was", "will", "with"});
 
-void split_at_whitespace(std::string_view text, graph_query::function_ref<void(std::string_view term)> visit) {
+void split_at_whitespace(std::string_view text, function_ref<void(std::string_view term)> visit) {
   while (!(text = graph_query::trim_start(text)).empty()) {
     auto rest = text;
     for (auto after = rest; !graph_query::is_whitespace(graph_query::take_code_point(after).value_or(U' '));)
@@ -30,7 +30,7 @@ void split_at_whitespace(std::string_view text, graph_query::function_ref<void(s
   }
 }
 
-using term_visitor = graph_query::function_ref<void(std::string_view term)>;
+using term_visitor = function_ref<void(std::string_view term)>;
 
 /// Removes the first code point, or the first byte if that is malformed.
 graph_query::cjk_script take_script(std::string_view& text) {
@@ -98,7 +98,7 @@ class language_analyzers final : public graph_query::text_analyzers {
   std::string default_name() const override { return std::string(plain_name); }
 
   void terms(const choice& analyzer, std::string_view text, role use,
-             graph_query::function_ref<void(std::string_view term)> visit) const override {
+             function_ref<void(std::string_view term)> visit) const override {
     if (analyzer.name == "keyword") return visit(text);
     if (analyzer.name == "whitespace") return split_at_whitespace(text, visit);
     const auto found = by_name_.find(analyzer.name == "cjk" ? plain_name : analyzer.name);

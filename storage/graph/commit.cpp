@@ -50,7 +50,7 @@ bool holds(const gq::entity_view& entity, const gq::property& p) {
 }
 
 /// Visits the entities from `next` on, nodes first. If `visit` returns false, so does this, and `next` is that entity.
-bool scan_from(const gq::graph& g, entity_key& next, gq::function_ref<bool(const gq::property_list&)> visit) {
+bool scan_from(const gq::graph& g, entity_key& next, function_ref<bool(const gq::property_list&)> visit) {
   const auto visit_id = [&](gq::entity_id id) {
     if (id < next.id) return true;
     next.id = id;
@@ -208,7 +208,7 @@ class commit_builder {
   }
 
   /// One for each index that covers the entity, among those whose property `is_meant`.
-  std::vector<named_vector> indexed_vectors(entity_key key, gq::function_ref<bool(const gq::property&)> is_meant) {
+  std::vector<named_vector> indexed_vectors(entity_key key, function_ref<bool(const gq::property&)> is_meant) {
     std::vector<named_vector> found;
     const auto entity = after_->view(key.kind, key.id);
     // Declaring a space adds none. If it copies the schema, this loop goes on in the base's.

@@ -12,8 +12,8 @@ namespace {
 
 namespace gq = graph_query;
 
-std::optional<gq::property_list> read_properties(
-    gq::graph& g, const json_value& json, gq::function_ref<gq::value(const gq::embedding::layout&)> open_embedding) {
+std::optional<gq::property_list> read_properties(gq::graph& g, const json_value& json,
+                                                 function_ref<gq::value(const gq::embedding::layout&)> open_embedding) {
   gq::property_list properties;
   if (!json.present()) return properties;
   if (!json.is_object()) return std::nullopt;
@@ -78,7 +78,7 @@ std::string entity_payload(const gq::graph& g, entity_key key) {
 }
 
 bool put_entity(gq::graph& g, entity_key key, const json_value& payload,
-                gq::function_ref<gq::value(const gq::embedding::layout&)> open_embedding) {
+                function_ref<gq::value(const gq::embedding::layout&)> open_embedding) {
   auto properties = read_properties(g, payload["properties"], open_embedding);
   if (!properties) return false;
   if (key.kind == gq::entity_kind::node) {

@@ -25,7 +25,7 @@ std::optional<entity_key> parse_entity_point_id(std::string_view id);
 std::string entity_payload(const graph_query::graph& g, entity_key key);
 /// Adds the entity to the graph. False if the payload is malformed, or names a node that the graph lacks.
 bool put_entity(graph_query::graph& g, entity_key key, const json_value& payload,
-                graph_query::function_ref<graph_query::value(const graph_query::embedding::layout&)> open_embedding);
+                function_ref<graph_query::value(const graph_query::embedding::layout&)> open_embedding);
 
 /// A missing list is empty. None unless it holds distinct names.
 std::optional<std::vector<graph_query::token>> intern_names(graph_query::graph& g, const json_value& names);

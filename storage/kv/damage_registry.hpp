@@ -11,8 +11,8 @@
 #include <tuple>
 #include <vector>
 
+#include "base/function_ref.hpp"
 #include "base/ids.hpp"
-#include "storage/kv/function_ref.hpp"
 
 namespace waggle {
 

@@ -1,21 +1,16 @@
 #include "storage/kv/directory.hpp"
 
-#include <fcntl.h>
-#include <unistd.h>
-
 #include <cerrno>
 
+#include "base/fsync_directory.hpp"
 #include "storage/kv/rocks_database.hpp"
 
 namespace waggle {
 
 result<void> sync_directory(const std::filesystem::path& path) {
-  const int file = ::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  if (file < 0) return to_failure(errno, "open " + path.string());
-  const int failed = ::fsync(file) != 0 ? errno : 0;
-  ::close(file);
-  if (failed) return to_failure(failed, "sync " + path.string());
-  return {};
+  if (fsync_directory(path.c_str())) return {};
+  const int error = errno;
+  return to_failure(error, "sync " + path.string());
 }
 
 result<void> remove_directory(const std::filesystem::path& path) {

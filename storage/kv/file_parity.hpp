@@ -8,7 +8,7 @@
 #include <string>
 
 #include "base/error.hpp"
-#include "storage/kv/function_ref.hpp"
+#include "base/function_ref.hpp"
 
 namespace waggle {
 

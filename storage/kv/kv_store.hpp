@@ -26,8 +26,8 @@
 #include <vector>
 
 #include "base/error.hpp"
+#include "base/function_ref.hpp"
 #include "base/ids.hpp"
-#include "storage/kv/function_ref.hpp"
 #include "storage/kv/kv_batch.hpp"
 
 namespace waggle {

@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-#include "storage/kv/function_ref.hpp"
+#include "base/function_ref.hpp"
 
 namespace waggle {
 

@@ -9,7 +9,7 @@
 #include <memory>
 #include <mutex>
 
-#include "storage/kv/function_ref.hpp"
+#include "base/function_ref.hpp"
 
 namespace waggle {
 

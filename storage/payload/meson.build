@@ -1,6 +1,6 @@
 payload_lib = static_library('payload',
   custom_target(kwargs: core_unit, output: 'payload.unity.cpp', input: [
-    'datetime.cpp', 'filter.cpp', 'filter_reader.cpp', 'geo.cpp', 'path.cpp', 'payload.cpp',
+    'filter.cpp', 'filter_reader.cpp', 'geo.cpp', 'path.cpp', 'payload.cpp',
     'predicate.cpp', 'predicate_reader.cpp', 'row_bitmap.cpp', 'row_bits.cpp', 'value_column.cpp',
     'column_cache.cpp', 'doc_values.cpp',
     'column_postings.cpp', 'column_ranges.cpp', 'id_hash.cpp', 'typed_values.cpp', 'uuid.cpp']),

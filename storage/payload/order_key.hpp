@@ -3,7 +3,7 @@
 #include <optional>
 #include <vector>
 
-#include "storage/payload/datetime.hpp"
+#include "base/datetime.hpp"
 #include "storage/payload/path.hpp"
 #include "storage/payload/predicate.hpp"
 

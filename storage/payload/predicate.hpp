@@ -10,8 +10,8 @@
 #include <variant>
 #include <vector>
 
+#include "base/datetime.hpp"
 #include "base/json.hpp"
-#include "storage/payload/datetime.hpp"
 #include "storage/payload/geo.hpp"
 #include "storage/payload/index_types.hpp"
 #include "storage/payload/tokenizer.hpp"

@@ -9,6 +9,7 @@
 #include <cstring>
 
 #include "base/crypto.hpp"
+#include "base/fsync_directory.hpp"
 
 namespace waggle::key_file {
 namespace {
@@ -40,8 +41,7 @@ bool write_all(int fd, std::string_view text) {
 }
 
 result<void> sync_directory(const std::filesystem::path& directory) {
-  const descriptor d(::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  return d.fd >= 0 && ::fsync(d.fd) == 0 ? result<void>() : failed(directory);
+  return fsync_directory(directory.c_str()) ? result<void>() : failed(directory);
 }
 
 std::filesystem::path beside(std::filesystem::path file) { return file += ".new"; }

@@ -11,6 +11,7 @@
 #include <cstring>
 #include <utility>
 
+#include "base/fsync_directory.hpp"
 #include "storage/index/aligned_array.hpp"
 #include "storage/seal/guard.hpp"
 #include "storage/seal/sealed_file.hpp"
@@ -23,11 +24,7 @@ namespace {
 int sync_directory_of(const std::string& path) {
   const auto slash = path.find_last_of('/');
   const std::string directory = slash == path.npos ? "." : slash == 0 ? "/" : path.substr(0, slash);
-  const int fd = ::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  if (fd < 0) return errno;
-  const int error = ::fsync(fd) == 0 ? 0 : errno;
-  ::close(fd);
-  return error;
+  return fsync_directory(directory.c_str()) ? 0 : errno;
 }
 
 /// Pages of this process's own; null when there is no room for them.

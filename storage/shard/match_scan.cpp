@@ -54,7 +54,7 @@ std::span<const std::uint32_t> keep_visible(const searched_part& part, std::span
 }  // namespace
 
 std::size_t scan_matches(const searched_part& part, const prepared_query& query,
-                         callable_ref<void(std::span<const std::uint32_t>, const float*)> found) {
+                         function_ref<void(std::span<const std::uint32_t>, const float*)> found) {
   std::uint32_t offsets[batch_rows];
   float distances[batch_rows];
   std::size_t measured = 0;

@@ -5,16 +5,16 @@
 #include <span>
 #include <vector>
 
+#include "base/function_ref.hpp"
 #include "storage/index/coded_bounds.hpp"
 #include "storage/shard/ranking.hpp"
 #include "storage/shard/sketch_excerpts.hpp"
-#include "storage/text/callable_ref.hpp"
 
 namespace waggle {
 
 /// found(rows, distances) for all of them, some at a time. Returns how many distances it computed, as the next one does.
 std::size_t scan_matches(const searched_part& part, const prepared_query& query,
-                         callable_ref<void(std::span<const std::uint32_t>, const float*)> found);
+                         function_ref<void(std::span<const std::uint32_t>, const float*)> found);
 
 /// What a scan by codes need not look at.
 struct scan_shortcut {

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "storage/text/callable_ref.hpp"
+#include "base/function_ref.hpp"
 
 namespace waggle {
 
@@ -52,12 +52,12 @@ enum class token_kind : std::uint8_t {
   variant,  ///< another form or a part of a word
 };
 /// `word` is empty for a second stem of the same word. Both views are valid during the call only.
-using token_sink = callable_ref<void(std::string_view word, std::string_view stem, token_kind kind)>;
+using token_sink = function_ref<void(std::string_view word, std::string_view stem, token_kind kind)>;
 
 /// Words come in text order. Every token of a text as a query or phrase is also one of it as a document.
 void scan_tokens(std::string_view utf8, const text_analysis& analysis, text_role role, token_sink sink);
 /// Only the words, unstemmed: what phrases and prefixes are compared with.
 void scan_normalized_words(std::string_view utf8, const text_analysis& analysis,
-                           callable_ref<void(std::string_view word)> sink);
+                           function_ref<void(std::string_view word)> sink);
 
 }  // namespace waggle

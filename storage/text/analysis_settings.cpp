@@ -23,7 +23,7 @@ std::string_view setting_text(const json_value& value, std::string_view otherwis
   return value.is_string() ? value.as_string() : "";
 }
 
-result<void> add_listed_stop_words(const text_analysis& analysis, callable_ref<void(std::string_view)> add) {
+result<void> add_listed_stop_words(const text_analysis& analysis, function_ref<void(std::string_view)> add) {
   const auto lists = stopword_lists();
   const auto found = std::ranges::find(lists, std::string_view(analysis.language), &stopword_list::language);
   if (found == lists.end())

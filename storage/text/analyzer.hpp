@@ -10,14 +10,14 @@
 #include <string_view>
 #include <vector>
 
-#include "storage/text/callable_ref.hpp"
+#include "base/function_ref.hpp"
 
 namespace waggle {
 
 /// Receives one word; the view is valid during the call only.
-using word_sink = callable_ref<void(std::string_view word)>;
+using word_sink = function_ref<void(std::string_view word)>;
 /// Receives a word and its stem; both views are valid during the call only.
-using term_sink = callable_ref<void(std::string_view word, std::string_view stem)>;
+using term_sink = function_ref<void(std::string_view word, std::string_view stem)>;
 
 /// Words in text order: folded, unstemmed. The typographic apostrophe U+2019 becomes '; U+200B and @ separate words, so
 /// an e-mail address is two; a dot or apostrophe inside letters and . , ; inside digits do not ("example.com",

@@ -12,7 +12,7 @@
 #include <span>
 #include <vector>
 
-#include "storage/text/callable_ref.hpp"
+#include "base/function_ref.hpp"
 #include "storage/text/document_terms.hpp"
 #include "storage/text/growing_lists.hpp"
 #include "storage/text/growing_words.hpp"
@@ -25,7 +25,7 @@ namespace waggle {
 inline constexpr double bm25_k1 = 1.2;
 inline constexpr double bm25_b = 0.75;
 
-using row_test = callable_ref<bool(std::uint32_t row)>;
+using row_test = function_ref<bool(std::uint32_t row)>;
 
 /// How a document in memory uses a term.
 struct term_use {
@@ -43,7 +43,7 @@ struct bm25_source {
   const memory_postings* memory = nullptr;
   const growing_words* memory_words = nullptr;                          ///< of the same rows
   std::uint32_t memory_rows = 0;                                        ///< the first so many count
-  callable_ref<const document_terms&(std::uint32_t row)> memory_terms;  ///< of such a row
+  function_ref<const document_terms&(std::uint32_t row)> memory_terms;  ///< of such a row
   const row_set* dead = nullptr;  ///< deleted rows: neither found nor in the statistics; null = none
   row_test accept;                ///< may be returned; absent = all. Asked only about rows that are good enough
   std::optional<std::span<const std::uint32_t>> candidates = {};  ///< few rows, ascending; `accept` refuses all others
@@ -66,7 +66,7 @@ struct bm25_hit {
 };
 
 /// Strict order of two different hits that rank equal, by id bytes: must not depend on source or row numbers.
-using hit_before = callable_ref<bool(const bm25_hit& a, const bm25_hit& b)>;
+using hit_before = function_ref<bool(const bm25_hit& a, const bm25_hit& b)>;
 
 /// Public score in (0, 1]: 1 for exact, else s/(s+8), kept below 1. Monotone in `bm25`; 8 is about two rare terms.
 float text_score(float bm25, bool exact);

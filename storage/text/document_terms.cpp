@@ -36,7 +36,7 @@ void add_symbol_runs(std::string_view text, term_sequence& out) {
   }
 }
 
-using heard_word = callable_ref<void(std::string_view word, std::uint64_t hash)>;
+using heard_word = function_ref<void(std::string_view word, std::uint64_t hash)>;
 
 /// The result lives until the thread's next call.
 term_sequence& analyze(std::string_view utf8, const text_analysis& analysis, heard_word heard = {}) {

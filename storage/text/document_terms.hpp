@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
+#include "base/function_ref.hpp"
 #include "storage/text/analysis.hpp"
-#include "storage/text/callable_ref.hpp"
 
 namespace waggle {
 
@@ -46,7 +46,7 @@ std::uint64_t hash_term(std::string_view stem);
 document_terms analyze_document(std::string_view utf8);
 /// The same, and tells of each word, in text order, with its hash_term. The word is valid during the call only.
 document_terms analyze_document(std::string_view utf8,
-                                callable_ref<void(std::string_view word, std::uint64_t hash)> heard,
+                                function_ref<void(std::string_view word, std::uint64_t hash)> heard,
                                 const text_analysis& analysis = {});
 /// Of a query without phrases and prefixes.
 query_terms analyze_plain_query(std::string_view utf8, const text_analysis& analysis);

@@ -7,7 +7,7 @@
 namespace waggle {
 namespace {
 
-using field_sink = callable_ref<void(const text_field& field, std::string_view text)>;
+using field_sink = function_ref<void(const text_field& field, std::string_view text)>;
 
 /// A member with the whole key goes before a path through its dots. Arrays on the way are entered.
 void visit_strings(json_value value, std::string_view key, const text_field& field, field_sink sink) {

@@ -1,7 +1,7 @@
 project('graph_query', 'cpp', license: 'Apache-2.0', default_options: ['cpp_std=c++20'])
 meson.get_compiler('cpp').has_header('tao/pegtl.hpp', required: true)
 deps = [subproject('base').get_variable('base_dep'), dependency('icu-uc'), dependency('icu-i18n'),
-  dependency('libpcre2-8'), meson.get_compiler('cpp').find_library('cctz')]
+  dependency('libpcre2-8')]
 unity = [find_program('waggle-unity'), '@OUTPUT@', '@INPUT@']
 graph_query_lib = static_library('waggle_graph_query',
   custom_target(command: unity, output: 'values.unity.cpp', input: [

@@ -7,6 +7,8 @@
 #include <boost/beast/core/tcp_stream.hpp>
 #include <boost/beast/http.hpp>
 
+#include "base/url.hpp"
+
 namespace waggle::mock {
 namespace asio = boost::asio;
 namespace http = boost::beast::http;
@@ -15,21 +17,7 @@ using asio::ip::tcp;
 namespace {
 constexpr auto send_time_max = std::chrono::seconds(10);
 
-struct node_address {
-  std::string host, port;
-};
-
-/// "http://host:port"; nothing when it is something else.
-std::optional<node_address> parse_node(std::string_view url) {
-  constexpr std::string_view scheme = "http://";
-  if (!url.starts_with(scheme)) return std::nullopt;
-  url.remove_prefix(scheme.size());
-  const auto colon = url.rfind(':');
-  if (colon == url.npos || url.find('/') != url.npos) return std::nullopt;
-  return node_address{std::string(url.substr(0, colon)), std::string(url.substr(colon + 1))};
-}
-
-asio::awaitable<json::object> post(const node_address& to, const event_push& push) {
+asio::awaitable<json::object> post(const url_parts& to, const event_push& push) {
   const auto executor = co_await asio::this_coro::executor;
   tcp::resolver resolver(executor);
   const auto found = co_await resolver.async_resolve(to.host, to.port, asio::use_awaitable);
@@ -59,8 +47,8 @@ asio::awaitable<json::object> send_events(event_push push) {
   json::array sent;
   for (const auto& node : push.nodes) {
     json::object outcome;
-    const auto address = parse_node(node);
-    if (!address) {
+    const auto address = split_url(node);
+    if (!address || address->tls || address->port.empty() || !address->rest.empty()) {
       outcome["error"] = "a node is http://host:port";
     } else {
       try {

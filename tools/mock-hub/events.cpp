@@ -2,18 +2,12 @@
 #include <fmt/format.h>
 
 #include "base/checksum.hpp"
+#include "base/hex.hpp"
 #include "base/text_out.hpp"
 #include "base/uuid.hpp"
 #include "tools/mock-hub/hub.hpp"
 
 namespace waggle::mock {
-namespace {
-std::string hex(const std::array<std::uint8_t, 32>& bytes) {
-  std::string out;
-  for (const auto byte : bytes) out += fmt::format("{:02x}", byte);
-  return out;
-}
-}  // namespace
 
 event_push hub::prepare_events(const request& call) {
   auto body = parse_object(call.body);
@@ -33,7 +27,7 @@ event_push hub::prepare_events(const request& call) {
     if (!event.contains("at")) event["at"] = format_rfc3339(now());
     if (const auto key_id = find_text(event, "key_id"); key_id && !event.contains("key_sha256")) {
       const auto found = records_.state.keys().find(*key_id);
-      if (found != records_.state.keys().end()) event["key_sha256"] = hex(sha256(found->second.secret));
+      if (found != records_.state.keys().end()) event["key_sha256"] = to_hex(sha256(found->second.secret));
     }
     complete.emplace_back(std::move(event));
   }

@@ -1,6 +1,6 @@
 #include "tools/mock-hub/json_access.hpp"
 
-#include <ctime>
+#include "base/datetime.hpp"
 
 namespace waggle::mock {
 namespace {
@@ -76,16 +76,9 @@ json::array to_json(const std::vector<std::string>& texts) {
 }
 
 std::int64_t parse_rfc3339(const std::string& text) {
-  std::tm parts{};
-  const char* rest = ::strptime(text.c_str(), "%Y-%m-%dT%H:%M:%S", &parts);
-  std::int64_t fraction_ms = 0;
-  if (rest && *rest == '.') {
-    std::int64_t scale = 100;
-    for (++rest; *rest >= '0' && *rest <= '9'; ++rest, scale /= 10) fraction_ms += (*rest - '0') * scale;
-  }
-  if (!rest || std::string_view(rest) != "Z")
-    throw refusal(400, "'" + text + "' is no UTC time such as 2026-01-01T00:00:00Z");
-  return std::int64_t{::timegm(&parts)} * 1000 + fraction_ms;
+  const auto at = parse_instant(text, true);
+  if (!at) throw refusal(400, "'" + text + "' is no time such as 2026-01-01T00:00:00Z");
+  return at->unix_ms();
 }
 
 }  // namespace waggle::mock

@@ -1,6 +1,6 @@
 #include "tools/mock-hub/types.hpp"
 
-#include <charconv>
+#include "base/url.hpp"
 
 namespace waggle::mock {
 
@@ -24,17 +24,7 @@ request make_request(std::string method, std::string target) {
 
 std::string decode_percent(std::string_view text) {
   std::string out;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    unsigned char byte = 0;
-    if (text[i] == '%' && i + 2 < text.size() &&
-        std::from_chars(text.data() + i + 1, text.data() + i + 3, byte, 16).ptr == text.data() + i + 3) {
-      out += static_cast<char>(byte);
-      i += 2;
-    } else {
-      out += text[i];
-    }
-  }
-  return out;
+  return percent_decode(text, false, out) ? out : std::string(text);
 }
 
 answer error_answer(int status, std::string_view why) {

@@ -4,6 +4,7 @@
 #include <iostream>
 
 #include "base/clock.hpp"
+#include "base/datetime.hpp"
 #include "base/text_out.hpp"
 #include "tools/wagglectl/commands.hpp"
 #include "tools/wagglectl/doctor_damage.hpp"
@@ -14,21 +15,6 @@
 
 namespace waggle::ctl {
 namespace {
-
-/// "2026-01-01T00:00:00.250Z" to unix milliseconds.
-std::optional<std::int64_t> parse_rfc3339(std::string_view text) {
-  tm parts{};
-  const std::string copy(text);
-  const char* rest = ::strptime(copy.c_str(), "%Y-%m-%dT%H:%M:%S", &parts);
-  if (rest == nullptr) return std::nullopt;
-  std::int64_t ms = std::int64_t{::timegm(&parts)} * 1000;
-  if (*rest == '.') {
-    int scale = 100;
-    for (++rest; *rest >= '0' && *rest <= '9'; ++rest, scale /= 10) ms += (*rest - '0') * scale;
-  }
-  if (std::string_view(rest) != "Z") return std::nullopt;
-  return ms;
-}
 
 http_request plain_get(const char* target, bool send_token) {
   http_request request;
@@ -65,7 +51,8 @@ void examine_node(command_context& context, std::vector<finding>& out) {
   out.push_back(judge_version(WAGGLE_VERSION, version));
   out.push_back(judge_health(health->status, root));
 
-  std::optional<std::int64_t> server_ms = parse_rfc3339(text_of(root["timestamp"]));
+  std::optional<std::int64_t> server_ms;
+  if (const auto at = parse_instant(text_of(root["timestamp"]))) server_ms = at->unix_ms();
   std::int64_t uncertainty = (received - sent) / 2 + 1;
   if (!server_ms && health->date_unix_seconds) {
     server_ms = *health->date_unix_seconds * 1000 + 500;  // the header has whole seconds

@@ -3,6 +3,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/url.hpp"
 #include "tools/wagglectl/outcome.hpp"
 
 namespace waggle::ctl {
@@ -25,6 +26,6 @@ struct endpoint {
 outcome<endpoint> parse_endpoint(std::string_view url);
 
 /// Percent-encodes one path segment (RFC 3986: everything but unreserved).
-std::string encode_segment(std::string_view segment);
+inline std::string encode_segment(std::string_view segment) { return percent_encode(segment); }
 
 }  // namespace waggle::ctl

@@ -16,12 +16,6 @@ namespace waggle {
 namespace {
 const CryptoPP::byte* bytes_of(std::string_view text) { return reinterpret_cast<const CryptoPP::byte*>(text.data()); }
 
-std::string hex(const CryptoPP::byte* bytes, std::size_t size) {
-  std::string text;
-  text.reserve(2 * size);
-  append_hex(text, {bytes, size});
-  return text;
-}
 }  // namespace
 
 std::string hmac_sha256(std::string_view key, std::string_view message) {
@@ -32,22 +26,27 @@ std::string hmac_sha256(std::string_view key, std::string_view message) {
 }
 
 std::string hmac_sha256_hex(std::string_view key, std::string_view message) {
-  const auto digest = hmac_sha256(key, message);
-  return hex(bytes_of(digest), digest.size());
+  return to_hex(hmac_sha256(key, message));
 }
 
 bool constant_time_equal(std::string_view a, std::string_view b) {
   return a.size() == b.size() && CryptoPP::VerifyBufsEqual(bytes_of(a), bytes_of(b), a.size());
 }
 
+std::string base64_encode(std::string_view bytes) {
+  constexpr bool line_breaks = false;
+  std::string text;
+  CryptoPP::StringSource(bytes_of(bytes), bytes.size(), true,
+                         new CryptoPP::Base64Encoder(new CryptoPP::StringSink(text), line_breaks));
+  return text;
+}
+
 std::optional<std::string> base64_decode(std::string_view text) {
-  std::string bytes, again;
+  std::string bytes;
   CryptoPP::StringSource(bytes_of(text), text.size(), true,
                          new CryptoPP::Base64Decoder(new CryptoPP::StringSink(bytes)));
   // The decoder skips what it does not know; only the canonical form comes out of the encoder again.
-  constexpr bool line_breaks = false;
-  CryptoPP::StringSource(bytes, true, new CryptoPP::Base64Encoder(new CryptoPP::StringSink(again), line_breaks));
-  if (again != text) return std::nullopt;
+  if (base64_encode(bytes) != text) return std::nullopt;
   return bytes;
 }
 

@@ -31,6 +31,7 @@ std::string hmac_sha256(std::string_view key, std::string_view message);
 /// Takes as long wherever the first difference is. Only the sizes show.
 bool constant_time_equal(std::string_view a, std::string_view b);
 /// RFC 4648 §4 with padding, in its one canonical form; anything else is nothing.
+std::string base64_encode(std::string_view bytes);
 std::optional<std::string> base64_decode(std::string_view text);
 /// RFC 4648 §5 without padding, as JSON Web Tokens have it; decoding takes the canonical form only.
 std::string base64url_encode(std::string_view bytes);

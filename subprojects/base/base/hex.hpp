@@ -43,4 +43,13 @@ inline void append_hex(std::string& out, std::span<const unsigned char> bytes) {
   write_hex(out.data() + before, bytes);
 }
 
+inline std::string to_hex(std::span<const unsigned char> bytes) {
+  std::string out;
+  append_hex(out, bytes);
+  return out;
+}
+inline std::string to_hex(std::string_view bytes) {
+  return to_hex({reinterpret_cast<const unsigned char*>(bytes.data()), bytes.size()});
+}
+
 }  // namespace waggle

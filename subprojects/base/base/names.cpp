@@ -1,5 +1,6 @@
 #include "base/names.hpp"
 
+#include "base/json.hpp"
 #include "base/limits.hpp"
 
 namespace waggle {
@@ -41,34 +42,7 @@ std::optional<owned_name> read_canonical_name(std::string_view name) {
   return read;
 }
 
-bool is_utf8(std::string_view text) {
-  const auto* p = reinterpret_cast<const unsigned char*>(text.data());
-  const auto* end = p + text.size();
-  while (p < end) {
-    if (*p < 0x80) {
-      ++p;
-      continue;
-    }
-    int more;
-    std::uint32_t code, least;
-    if ((*p & 0xe0) == 0xc0)
-      more = 1, code = *p & 0x1f, least = 0x80;
-    else if ((*p & 0xf0) == 0xe0)
-      more = 2, code = *p & 0x0f, least = 0x800;
-    else if ((*p & 0xf8) == 0xf0)
-      more = 3, code = *p & 0x07, least = 0x10000;
-    else
-      return false;
-    if (end - p <= more) return false;
-    for (int i = 1; i <= more; ++i) {
-      if ((p[i] & 0xc0) != 0x80) return false;
-      code = code << 6 | (p[i] & 0x3f);
-    }
-    if (code < least || code > 0x10ffff || (code >= 0xd800 && code <= 0xdfff)) return false;
-    p += more + 1;
-  }
-  return true;
-}
+bool is_utf8(std::string_view text) { return simdjson::validate_utf8(text.data(), text.size()); }
 
 result<collection_name> collection_name::parse(std::string_view text, std::string_view field) {
   const auto refuse = [field](std::string_view why) { return failure::validation(field, why); };

@@ -10,12 +10,6 @@
 namespace waggle {
 namespace {
 using digest = std::array<std::uint8_t, SHA256_DIGEST_LENGTH>;
-
-std::string hex(const digest& bytes) {
-  std::string text;
-  append_hex(text, bytes);
-  return text;
-}
 }  // namespace
 
 struct sha256_stream::state {
@@ -32,7 +26,7 @@ digest sha256(std::string_view bytes) {
   return out;
 }
 
-std::string sha256_hex(std::string_view bytes) { return hex(sha256(bytes)); }
+std::string sha256_hex(std::string_view bytes) { return to_hex(sha256(bytes)); }
 
 sha256_stream::sha256_stream() : state_(std::make_unique<state>()) {}
 sha256_stream::~sha256_stream() = default;
@@ -45,7 +39,7 @@ std::string sha256_stream::take_hex() {
   digest out;
   SHA256_Final(out.data(), &state_->context);
   *state_ = {};
-  return hex(out);
+  return to_hex(out);
 }
 
 }  // namespace waggle

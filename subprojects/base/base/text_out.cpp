@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
-#include <chrono>
 #include <cmath>
 #include <cstdio>
 
+#include "base/datetime.hpp"
 #include "base/float_text.hpp"
 #include "base/hex.hpp"
 #include "base/plain_text.hpp"
@@ -103,26 +103,9 @@ void append_floats(std::string& out, std::span<const float> values) {
 }
 
 std::string format_rfc3339(std::int64_t unix_ms) {
-  const std::chrono::sys_time<std::chrono::milliseconds> at{std::chrono::milliseconds(unix_ms)};
-  const auto day = std::chrono::floor<std::chrono::days>(at);
-  const std::chrono::year_month_day date(day);
-  const std::chrono::hh_mm_ss time(at - day);
-  char text[24];
-  char* to = text;
-  const auto put = [&to](auto value, int digits, char behind) {
-    auto rest = static_cast<unsigned>(value);
-    for (int i = digits - 1; i >= 0; --i, rest /= 10) to[i] = static_cast<char>('0' + rest % 10);
-    to[digits] = behind;
-    to += digits + 1;
-  };
-  put(static_cast<int>(date.year()), 4, '-');
-  put(static_cast<unsigned>(date.month()), 2, '-');
-  put(static_cast<unsigned>(date.day()), 2, 'T');
-  put(time.hours().count(), 2, ':');
-  put(time.minutes().count(), 2, ':');
-  put(time.seconds().count(), 2, '.');
-  put(time.subseconds().count(), 3, 'Z');
-  return std::string(text, sizeof text);
+  static const std::string format = "%E4Y-%m-%dT%H:%M:%E3SZ";
+  const auto ms = std::clamp(unix_ms, first_instant.unix_ms(), last_instant.unix_ms()) - first_instant.unix_ms();
+  return format_instant(format, {first_instant.unix_seconds + ms / 1000, ms % 1000 * 1'000'000});
 }
 
 std::string format_bytes(std::uint64_t bytes) {

@@ -11,6 +11,7 @@
 
 #include "auth/ip_address.hpp"
 #include "base/names.hpp"
+#include "base/url.hpp"
 #include "config/config.hpp"
 #include "config/s3_credentials.hpp"
 
@@ -227,19 +228,10 @@ class rule_checker {
   void check_hub_trust() {
     if (c_.flag("hub.inbound.allow_literal_true") && c_.list("hub.inbound.allowed_peers").empty())
       refuse("hub.inbound.allow_literal_true", "needs hub.inbound.allowed_peers");
-    const auto& url = c_.text("hub.api_url");
-    const bool https = url.starts_with("https://"), http = url.starts_with("http://");
-    if (!https && !http) return refuse("hub.api_url", "must begin with https:// or http://");
-    if (http && !c_.flag("hub.allow_plain_http") && !loopback(host_of(url)))
+    const auto url = split_url(c_.text("hub.api_url"));
+    if (!url) return refuse("hub.api_url", url.error().message);
+    if (!url->tls && !c_.flag("hub.allow_plain_http") && !loopback(url->host))
       refuse("hub.api_url", "plain http off loopback needs hub.allow_plain_http: true");
-  }
-
-  static std::string_view host_of(std::string_view url) {
-    url.remove_prefix(url.find("://") + 3);
-    url = url.substr(0, url.find_first_of("/?#"));
-    if (const auto at = url.rfind('@'); at != std::string_view::npos) url.remove_prefix(at + 1);
-    if (url.starts_with('[')) return url.substr(1, std::min(url.find(']'), url.size()) - 1);
-    return url.substr(0, url.find(':'));
   }
 
   void check_tls() {
@@ -368,8 +360,9 @@ class rule_checker {
     const auto only = [](const std::string& text, std::string_view marks) {
       return std::ranges::all_of(text, [marks](unsigned char c) { return std::isalnum(c) || marks.find(static_cast<char>(c)) != marks.npos; });
     };
-    if (!url.starts_with("https://") && !url.starts_with("http://")) refuse(s3 + ".endpoint", "must begin with https:// or http://");
-    if (url.starts_with("http://") && !loopback(host_of(url))) refuse(s3 + ".endpoint", "needs https:// unless it is a loopback address");
+    const auto parts = split_url(url);
+    if (!parts) refuse(s3 + ".endpoint", parts.error().message);
+    if (parts && !parts->tls && !loopback(parts->host)) refuse(s3 + ".endpoint", "needs https:// unless it is a loopback address");
     if (bucket.empty()) refuse(s3 + ".endpoint", "needs " + s3 + ".bucket");
     if (!only(bucket, ".-")) refuse(s3 + ".bucket", "'" + bucket + "' is not the name of a bucket");
     if (const auto& file = c_.text(s3 + ".credentials_file"); !file.empty()) {

@@ -2,6 +2,7 @@
 #include <doctest/doctest.h>
 
 #include "base/crypto.hpp"
+#include "base/url.hpp"
 #include "net/objects/request_signature.hpp"
 
 using namespace waggle;
@@ -28,7 +29,7 @@ TEST_CASE("published signatures: part of an object") {
 }
 
 TEST_CASE("published signatures: an object with a name that has to be encoded") {
-  const auto path = encode("/test$file.text", true);
+  const auto path = percent_encode("/test$file.text", "/");
   CHECK(path == "/test%24file.text");
   CHECK(sign("PUT", path, {}, {{"Date", "Fri, 24 May 2013 00:00:00 GMT"}, {"x-amz-storage-class", "REDUCED_REDUNDANCY"}}, "Welcome to Amazon S3.") ==
         std::string(begin) + "date;host;x-amz-content-sha256;x-amz-date;x-amz-storage-class,"

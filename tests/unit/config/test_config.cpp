@@ -373,7 +373,8 @@ TEST_CASE("what a node refuses to start with") {
   refused("hub: {inbound: {allow_literal_true: true}}", "needs hub.inbound.allowed_peers");
   refused("hub: {api_url: 'http://hub.example'}", "needs hub.allow_plain_http");
   refused("hub: {api_url: 'ftp://hub.example'}", "must begin with https://");
-  refused("hub: {api_url: 'http://127.0.0.1@hub.example/'}", "needs hub.allow_plain_http");
+  refused("hub: {api_url: 'http://127.0.0.1@hub.example/'}", "must not hold a user name");
+  refused("hub: {api_url: 'http://127.0.0.1.hub.example/'}", "needs hub.allow_plain_http");
   refused("server: {tls: {enabled: true}}", "1 server.tls.enabled: needs server.tls.cert_path");
   refused("server: {tls: {cert_path: x}}", "server.tls.cert_path: needs server.tls.enabled");
   refused("backpressure: {upsert_queue_high_water: 2000}", "must not be higher than backpressure.hard_limit");

@@ -257,12 +257,13 @@ TEST_CASE("hub wire: the end of a key's time") {
   const auto read = [](const std::string& time) {
     return read_key_answer(200, valid_with(readable + ",\"expires_at\":\"" + time + "\""), "hh_live_");
   };
-  for (const std::string good : {"2026-01-02T03:04:05Z", "2026-01-02T03:04:05.123Z", "2026-01-02T03:04:05+00:00"}) {
+  for (const std::string good : {"2026-01-02T03:04:05Z", "2026-01-02T03:04:05.123Z", "2026-01-02T03:04:05+00:00",
+                                 "2026-01-02T00:04:05-03:00"}) {
     const auto verdict = read(good);
     REQUIRE_MESSAGE(verdict.has_value(), good);
     CHECK(verdict->value->expires_at == "2026-01-02T03:04:05");
   }
-  for (const std::string bad : {"soon", "2026-01-02", "2026-01-02T03:04:05", "2026-01-02T03:04:05+02:00", "2026-1-2T3:4:5Z"})
+  for (const std::string bad : {"soon", "2026-01-02", "2026-01-02T03:04:05", "2026-1-2T3:4:5Z"})
     CHECK_MESSAGE(says_nothing(valid_with(readable + ",\"expires_at\":\"" + bad + "\"")), bad);
 }
 

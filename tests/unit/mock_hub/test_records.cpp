@@ -83,7 +83,8 @@ TEST_CASE("an expiry is a time or a span, and ends at that time") {
   CHECK(rotation_status(spanned, now + 60'000) == "expired");
   const auto dated = read_key(object(R"({"user_id":"u","expires_at":"2023-11-14T22:13:20.500Z"})"), now);
   CHECK(dated.expires_at == now + 500);
-  CHECK(refused([] { parse_rfc3339("2023-11-14T22:13:20+01:00"); }) == 400);
+  CHECK(parse_rfc3339("2023-11-14T23:13:20+01:00") == now);
+  CHECK(refused([] { parse_rfc3339("2023-11-14T22:13:20"); }) == 400);
   CHECK(refused([] { parse_rfc3339("tomorrow"); }) == 400);
 }
 

@@ -25,12 +25,6 @@ command_failure records_changed() {
           "give the same files and options, or begin again with --restart"};
 }
 
-std::string hex_of(const std::string& digest) {
-  std::string text;
-  append_hex(text, {reinterpret_cast<const std::uint8_t*>(digest.data()), digest.size()});
-  return text;
-}
-
 /// Whether the response shows that the batch is not in the graph. A 401 says nothing of an earlier attempt.
 bool is_refusal(const http_response& response, bool first_attempt) {
   if (response.status < 400 || response.status > 499) return false;
@@ -86,7 +80,7 @@ outcome<void> graph_writer::add(const graph_record& record) {
   const auto digest = sha256(digest_ + batch_->conversions() + item);
   digest_.assign(digest.begin(), digest.end());
   if (++seen_ <= state_.done.total()) {
-    if (seen_ == state_.done.total() && hex_of(digest_) != state_.done_digest) return records_changed();
+    if (seen_ == state_.done.total() && to_hex(digest_) != state_.done_digest) return records_changed();
     return {};
   }
   batch_->add(item, record.place);
@@ -124,12 +118,12 @@ outcome<void> graph_writer::flush() {
   const auto count = count_in_graph();
   if (!count) return count.error();
   if (state_.pending > 0) {
-    if (hex_of(digest_) != state_.pending_digest) return records_changed();
+    if (to_hex(digest_) != state_.pending_digest) return records_changed();
     if (auto sent = resend(*count); !sent) return sent;
   } else {
     auto next = state_;
     next.pending = batch_->places().size();
-    next.pending_digest = hex_of(digest_);
+    next.pending_digest = to_hex(digest_);
     next.count_before = *count;
     if (const auto saved = save_state_text(state_file_, next.to_json()); !saved)
       return command_failure(exit_code::failed, saved.error().message);

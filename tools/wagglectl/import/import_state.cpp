@@ -23,11 +23,6 @@ constexpr std::size_t head_bytes = 64 * 1024;
 constexpr std::size_t state_bytes_max = 64 * 1024;
 constexpr int state_version = 1;
 
-std::string to_hex(const std::uint8_t* bytes, std::size_t n) {
-  std::string out;
-  append_hex(out, {bytes, n});
-  return out;
-}
 failure io(const std::string& what, const std::string& path) {
   return failure(ec::io_error, "Cannot " + what + " " + path + ": " + std::strerror(errno));
 }
@@ -44,7 +39,7 @@ result<source_fingerprint> fingerprint_file(const std::string& path) {
   out.size = static_cast<std::uint64_t>(info.st_size);
   out.mtime_ns = std::int64_t{info.st_mtim.tv_sec} * 1000000000 + info.st_mtim.tv_nsec;
   const auto digest = sha256(head);
-  out.head_sha256 = to_hex(digest.data(), digest.size());
+  out.head_sha256 = to_hex(digest);
   return out;
 }
 
@@ -56,7 +51,7 @@ result<source_fingerprint> fingerprint_files(const std::vector<std::string>& pat
     out.size += static_cast<std::uint64_t>(info.st_size);
     const auto digest = sha256(out.head_sha256 + path + '\n' + std::to_string(info.st_size) + '\n' +
                                std::to_string(info.st_mtim.tv_sec) + '.' + std::to_string(info.st_mtim.tv_nsec));
-    out.head_sha256 = to_hex(digest.data(), digest.size());
+    out.head_sha256 = to_hex(digest);
   }
   return out;
 }
@@ -101,14 +96,14 @@ std::string state_path(const std::string& source, const std::string& endpoint, c
   fs::path absolute = fs::absolute(source, error).lexically_normal();
   if (!absolute.has_filename()) absolute = absolute.parent_path();
   const auto digest = sha256(absolute.string() + '\n' + endpoint + '\n' + collection);
-  const std::string mark = to_hex(digest.data(), 4);
+  const std::string mark = to_hex(std::span(digest).first(4));
   const fs::path folder = absolute.parent_path();
   if (::access(folder.c_str(), W_OK) == 0)
     return (folder / (absolute.filename().string() + ".waggle-import-" + mark + ".json")).string();
   const char* state_home = std::getenv("XDG_STATE_HOME");
   const char* home = std::getenv("HOME");
   fs::path base = state_home && *state_home ? fs::path(state_home) : fs::path(home ? home : ".") / ".local" / "state";
-  return (base / "waggle" / ("import-" + to_hex(digest.data(), 16) + ".json")).string();
+  return (base / "waggle" / ("import-" + to_hex(std::span(digest).first(16)) + ".json")).string();
 }
 
 result<import_state> load_state(const std::string& path) {

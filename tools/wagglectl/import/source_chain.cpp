@@ -36,9 +36,7 @@ outcome<void> source_chain::open_file() {
   } else {
     layout_ = current_->layout();
     if (encoding_.empty() && sampled_encoding_ == "Windows-1252")
-      layout_.notes.emplace_back(
-          "the text is not UTF-8, so Windows-1252 is a guess that suits Western European languages; for others add "
-          "--encoding, such as cp1250 for Polish or cp1254 for Turkish");
+      layout_.notes.emplace_back("the text is not UTF-8, so Windows-1252 is a guess; --encoding names another");
     format_ = current_->format();
     has_layout_ = true;
   }

@@ -1,7 +1,11 @@
 #include "tools/wagglectl/import/text_decoder.hpp"
 
+#include <uchardet.h>
+
 #include <algorithm>
 #include <cstdint>
+#include <memory>
+#include <optional>
 #include <utility>
 
 #include "base/names.hpp"
@@ -10,6 +14,8 @@
 namespace waggle::ctl {
 namespace {
 constexpr std::size_t evidence_bytes = 65536;
+constexpr std::size_t context_bytes = 64;  ///< The detector needs the start of the first accented word.
+constexpr std::string_view iso_2022_shift = "\x1b$";
 
 bool beyond_ascii(char c) { return static_cast<unsigned char>(c) >= 0x80; }
 
@@ -47,19 +53,24 @@ bool mostly_utf8(std::string_view text) {
   return good >= bad;
 }
 
-/// Western text has its accented letters one or two at a time; Cyrillic, Greek and CJK text has long runs of such
-/// bytes.
-bool looks_western(std::string_view text) {
-  if (text.find_first_of("\x81\x8d\x8f\x90\x9d") != text.npos) return false;
-  std::size_t high = 0;
-  std::size_t in_long_runs = 0;
-  std::size_t run = 0;
-  for (const char c : text) {
-    run = beyond_ascii(c) ? run + 1 : 0;
-    if (run > 0) ++high;
-    if (run >= 3) in_long_runs += run == 3 ? 3 : 1;
-  }
-  return 3 * in_long_runs <= high;
+/// "" if uchardet has no idea.
+std::string guess_encoding(std::string_view text) {
+  const std::unique_ptr<uchardet, decltype(&uchardet_delete)> detector(uchardet_new(), uchardet_delete);
+  uchardet_handle_data(detector.get(), text.data(), text.size());
+  uchardet_data_end(detector.get());
+  return uchardet_get_charset(detector.get());
+}
+
+/// None if the text is not in this encoding.
+std::optional<std::string> decoded_as(const char* encoding, std::string text) {
+  iconv_t converter = iconv_open("UTF-8", encoding);
+  if (reinterpret_cast<std::intptr_t>(converter) == -1) return std::nullopt;
+  std::string out(text.size() * 4, '\0');
+  char *from = text.data(), *to = out.data();
+  std::size_t from_left = text.size(), to_left = out.size();
+  iconv(converter, &from, &from_left, &to, &to_left);
+  iconv_close(converter);
+  return from_left == 0 ? std::optional(std::move(out)) : std::nullopt;
 }
 }  // namespace
 
@@ -97,11 +108,16 @@ result<void> text_decoder::open(const std::string& encoding) {
 result<void> text_decoder::decide() {
   const auto ahead = in_.peek(evidence_bytes);
   if (!ahead) return ahead.error();
-  if (mostly_utf8(*ahead)) return use("UTF-8");
-  if (looks_western(*ahead)) return use("Windows-1252");
+  const bool utf8 = mostly_utf8(*ahead);
+  if (utf8 && ahead->find(iso_2022_shift) == ahead->npos) return use("UTF-8");
+  // On short texts the guess is too often wrong to be obeyed. It can only confirm the usual encoding.
+  const auto guess = guess_encoding(*ahead);
+  const auto western = decoded_as("Windows-1252", std::string(*ahead));
+  if (!utf8 && western && western == decoded_as(guess.c_str(), std::string(*ahead))) return use("Windows-1252");
   return failure(ec::validation_error,
-                 "The text is neither UTF-8 nor Windows-1252 (byte " + std::to_string(in_.offset() + 1) +
-                     "); name its encoding with --encoding, such as cp1251, shift_jis or gb18030");
+                 "The text is not UTF-8" + (guess.empty() ? "" : " and may be " + guess) +
+                     "; name its encoding with --encoding, such as cp1252 (Western European), cp1250 (Central "
+                     "European), cp1251, shift_jis or gb18030");
 }
 
 result<void> text_decoder::convert_more() {
@@ -131,11 +147,11 @@ result<std::size_t> text_decoder::read_decoded(char* into, std::size_t capacity)
   if (encoding_.empty()) {
     const auto window = in_.window();
     if (!window) return window.error();
-    const auto offered = window->substr(0, capacity);
-    const auto ascii =
-        static_cast<std::size_t>(std::find_if(offered.begin(), offered.end(), beyond_ascii) - offered.begin());
-    if (offered.empty()) return std::size_t{0};
-    if (ascii > 0) return in_.read(into, ascii);
+    if (window->empty()) return std::size_t{0};
+    const auto high = static_cast<std::size_t>(std::ranges::find_if(*window, beyond_ascii) - window->begin());
+    const auto ascii = std::min(high, window->find(iso_2022_shift));
+    if (ascii == window->size()) return in_.read(into, std::min(capacity, ascii));
+    if (ascii > context_bytes) return in_.read(into, std::min(capacity, ascii - context_bytes));
     if (auto decided = decide(); !decided) return decided.error();
   }
   if (converter_ == nullptr) return in_.read(into, capacity);

@@ -9,7 +9,8 @@
 
 namespace waggle::ctl {
 
-/// Without a byte order mark, the first bytes beyond ASCII decide between UTF-8 and Windows-1252, wherever they are.
+/// Without a byte order mark, the first bytes beyond ASCII decide, wherever they are: UTF-8, Windows-1252 if uchardet
+/// reads them so, or a refusal.
 /// A byte that the encoding does not have becomes one that UTF-8 does not have, so that only its record is rejected.
 class text_decoder final : public byte_source {
  public:

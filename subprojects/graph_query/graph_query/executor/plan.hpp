@@ -8,8 +8,8 @@
 #include <string_view>
 #include <vector>
 
+#include "base/function_ref.hpp"
 #include "graph_query/executor/context.hpp"
-#include "graph_query/function_ref.hpp"
 
 namespace waggle::graph_query {
 

@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "graph_query/function_ref.hpp"
+#include "base/function_ref.hpp"
 #include "graph_query/store/writer.hpp"
 
 namespace waggle::graph_query {

@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-#include "graph_query/function_ref.hpp"
+#include "base/function_ref.hpp"
 #include "graph_query/store/property_list.hpp"
 #include "graph_query/values/value.hpp"
 

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "graph_query/function_ref.hpp"
+#include "base/function_ref.hpp"
 
 namespace waggle::graph_query {
 

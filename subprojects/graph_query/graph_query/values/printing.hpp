@@ -3,7 +3,7 @@
 #include <string>
 #include <string_view>
 
-#include "graph_query/function_ref.hpp"
+#include "base/function_ref.hpp"
 #include "graph_query/values/value.hpp"
 
 namespace waggle::graph_query {

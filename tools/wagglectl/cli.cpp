@@ -229,7 +229,6 @@ struct command_line {
     c->add_option("--to", audit_verify.to, "Last day to verify, as YYYY-MM-DD in UTC")->check(is_day)->excludes("--file");
     audit_tail_command = audit->add_subcommand("tail", "Show the latest audit records, newest last; operators see all tenants");
     auto* t = audit_tail_command;
-    t->alias("list");
     t->add_option("--limit", audit_tail.limit, "Number of records to show (default 20)")->check(CLI::Range(1, 100000));
     t->add_option("--tenant", audit_tail.tenant, "Show only this tenant's records")->type_name("UUID");
     t->add_option("--actor", audit_tail.actor, "Show only records of this key, user or actor type");

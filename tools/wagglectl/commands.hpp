@@ -29,7 +29,6 @@ outcome<exit_code> run_collections_create(command_context& context, const create
 outcome<exit_code> run_collections_delete(command_context& context, const std::string& name);
 outcome<exit_code> run_snapshots_list(command_context& context, const std::string& tenant, const std::string& name);
 outcome<exit_code> run_snapshots_delete(command_context& context, const std::string& tenant, const std::string& name, const std::string& id);
-outcome<exit_code> run_search(command_context& context, const search_options& options);
 outcome<exit_code> run_doctor(command_context& context, const doctor_options& options);
 outcome<exit_code> run_import(command_context& context, const import_options& options, const retry_policy& policy);
 /// Needs no node: 0 intact, 1 a fault was found, 2 unreadable.

@@ -32,7 +32,6 @@ bool safe_in_dry_run(const CLI::App& command, const std::string& path) {
                                                        "migrate scan",
                                                        "migrate status",
                                                        "query",
-                                                       "search",
                                                        "shards",
                                                        "status",
                                                        "tenancy decrypt",

@@ -36,21 +36,6 @@ struct create_options {
   bool on_disk = false;
 };
 
-struct search_options {
-  std::string collection;
-  std::string vector;  ///< JSON array, "@file", "-" (standard input) or empty
-  std::string text;
-  std::string filter;  ///< JSON object, "@file" or empty
-  std::uint32_t limit = 10;
-  std::optional<double> alpha;  ///< absent = reciprocal rank fusion
-  std::uint32_t ef = 0;  ///< 0 = the collection's
-  bool hybrid = false;
-  bool exact = false;
-  bool rerank = false;
-  bool keyword_only = false;
-  bool vectors = false;
-};
-
 struct doctor_options {
   std::string config_file;  ///< the node's; "" = config.yml if it is there
   std::string data_dir;  ///< empty = the disk is not checked

@@ -1,5 +1,5 @@
 #pragma once
-// `wagglectl query` and `upsert`, and the arguments of `search`, which uses the compatibility routes.
+// `wagglectl query` and `upsert`.
 #include "tools/wagglectl/commands.hpp"
 
 namespace CLI {
@@ -21,19 +21,16 @@ class point_commands {
  private:
   void add_query(CLI::App& app);
   void add_upsert(CLI::App& app);
-  void add_search(CLI::App& app);
-  void add_common_options(CLI::App& command);
   outcome<std::string> query_body(console& io) const;
   outcome<exit_code> run_upsert(command_context& context) const;
 
   CLI::App* query_ = nullptr;
   CLI::App* upsert_ = nullptr;
-  CLI::App* search_ = nullptr;
-  search_options common_;
-  std::string mode_, using_, group_by_, points_;
+  std::string collection_, text_, vector_, filter_, mode_, using_, group_by_, points_;
   std::vector<std::string> fields_;
-  std::optional<std::uint32_t> offset_, group_size_, chunk_size_;
-  std::optional<double> threshold_, diversity_;
+  std::optional<std::uint32_t> limit_, offset_, ef_, group_size_, chunk_size_;
+  std::optional<double> alpha_, threshold_, diversity_;
+  bool exact_ = false, rerank_ = false, with_vectors_ = false;
 };
 
 }  // namespace waggle::ctl

@@ -1,4 +1,3 @@
-// `wagglectl search`: by vector, by text, or hybrid.
 #include "tools/wagglectl/search.hpp"
 
 #include <cmath>
@@ -8,7 +7,6 @@
 #include <iterator>
 #include <sstream>
 
-#include "base/text_out.hpp"
 #include "tools/wagglectl/commands.hpp"
 #include "tools/wagglectl/json_access.hpp"
 #include "tools/wagglectl/payload_cells.hpp"
@@ -41,56 +39,6 @@ outcome<std::string> argument_text(console& io, const std::string& argument) {
 }
 
 namespace {
-struct composed {
-  std::string target;
-  std::string body;
-};
-
-outcome<composed> compose(command_context& context, const search_options& o) {
-  const bool by_vector = !o.vector.empty();
-  if (o.text.empty() && !by_vector)
-    return usage("There is nothing to search for", "give a JSON array, @FILE, or --text");
-  if (o.hybrid && o.text.empty()) return usage("--hybrid needs --text", "a vector is optional there");
-  if (!o.hybrid && by_vector && !o.text.empty()) return usage("A vector and --text together need --hybrid");
-  if (o.rerank && o.text.empty()) return usage("--rerank needs --text");
-  if (o.keyword_only && (o.hybrid || by_vector)) return usage("--keyword-only needs --text, without a vector or --hybrid");
-  composed out;
-  out.target = "/collections/" + encode_segment(o.collection);
-  out.target += o.hybrid ? "/hybrid_search" : by_vector ? "/search" : "/search/text";
-  json_writer w(out.body);
-  w.begin_object();
-  if (!o.text.empty()) w.member("query", o.text);
-  if (by_vector) {
-    auto text = argument_text(context.io, o.vector);
-    if (!text) return text.error();
-    json_parser parser;
-    std::vector<float> vector;
-    auto value = parser.parse(*text);
-    if (!value) return usage("The vector is not a JSON array", "to search for words, use --text");
-    if (auto read = read_floats(*value, "vector", vector); !read) return usage(read.error().message);
-    w.key("vector").value(std::span<const float>(vector));
-  }
-  if (!o.filter.empty()) {
-    auto text = argument_text(context.io, o.filter);
-    if (!text) return text.error();
-    json_parser parser;
-    auto value = parser.parse(*text);
-    if (!value || !value->is_object()) return usage("--filter is not a JSON object");
-    w.member_raw("filter", value->to_text());
-  }
-  if (o.rerank) w.member("rerank", true);
-  if (o.keyword_only) w.member("keyword_only", true);
-  if (o.hybrid && o.alpha) w.member("alpha", *o.alpha).member("algorithm", "weighted");
-  if (o.ef > 0 || o.exact) {
-    w.key("params").begin_object();
-    if (o.ef > 0) w.member("ef", o.ef);
-    if (o.exact) w.member("exact", true);
-    w.end_object();
-  }
-  w.member("limit", o.limit).member("include_vectors", o.vectors).end_object();
-  return out;
-}
-
 std::string score_text(json_value score) {
   std::ostringstream out;
   const double value = score.is_number() ? score.as_double() : 0.0;
@@ -100,15 +48,10 @@ std::string score_text(json_value score) {
     out << std::fixed << std::setprecision(4) << value;
   return out.str();
 }
-
-outcome<exit_code> search_and_print(command_context& context, const search_options& options, bool allow_partial) {
-  auto request = compose(context, options);
-  if (!request) return request.error();
-  return print_search(context, request->target, request->body, allow_partial);
-}
 }  // namespace
 
-outcome<exit_code> print_search(command_context& context, const std::string& target, const std::string& body, bool allow_partial) {
+outcome<exit_code> print_search(command_context& context, const std::string& collection, const std::string& body, bool allow_partial) {
+  const auto path = "/collections/" + encode_segment(collection), target = path + "/query";
   auto api = context.api();
   auto root = api.post(target, body);
   if (!root && root.error().message.find("`allow_partial=true`") != std::string::npos) {
@@ -123,19 +66,15 @@ outcome<exit_code> print_search(command_context& context, const std::string& tar
   }
   const auto results = (*root)["results"];
   if (!results.is_array()) return command_failure(exit_code::failed, "The node's answer has no list of results");
-  payload_cells payloads(context, target.substr(0, target.find('/', std::string_view("/collections/").size())));
+  payload_cells payloads(context, path);
   std::vector<std::vector<std::string>> rows;
   for (const auto item : results.as_array()) {
     const json_value hit(item);
-    const auto payload = hit["payload"].missing() ? hit["metadata"] : hit["payload"];
     rows.push_back({std::to_string(rows.size() + 1), score_text(hit["score"]), printable(text_of(hit["id"])),
-                    payloads.cell_of(payload)});
+                    payloads.cell_of(hit["payload"])});
   }
   print_table(context.io.out, {"#", "SCORE", "ID", "PAYLOAD"}, rows);
   return exit_code::ok;
 }
-
-outcome<exit_code> run_search(command_context& context, const search_options& options) { return search_and_print(context, options, false); }
-outcome<exit_code> run_partial_search(command_context& context, const search_options& options) { return search_and_print(context, options, true); }
 
 }  // namespace waggle::ctl

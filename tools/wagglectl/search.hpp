@@ -4,10 +4,9 @@
 
 namespace waggle::ctl {
 
-/// Like `run_search`, but goes on without lost vectors, and warns if it had to.
-outcome<exit_code> run_partial_search(command_context& context, const search_options& options);
-/// Posts `body` to `target`, and prints the response or a table of its hits.
-outcome<exit_code> print_search(command_context& context, const std::string& target, const std::string& body,
+/// Posts `body` to the collection's `/query`, and prints the response or a table of its hits. With `allow_partial` it
+/// goes on without lost vectors, and warns if it had to.
+outcome<exit_code> print_search(command_context& context, const std::string& collection, const std::string& body,
                                 bool allow_partial);
 
 }  // namespace waggle::ctl

@@ -32,7 +32,7 @@ canned_answer small_node(const seen_request& r) {
     return {200, R"({"name":"docs","vector_count":12,"dimension":3})"};
   if (r.target == "/collections/docs" && r.method == "DELETE") return {200, R"({"success":true,"vectors_deleted":12})"};
   if (r.target == "/collections" && r.method == "POST") return {200, R"({"name":"new"})"};
-  if (has(r.target, "search"))
+  if (has(r.target, "/query"))
     return {200, "{\"results\":[{\"id\":\"a\\u001b[31m\",\"score\":0.91,\"payload\":{\"t\":\"bee\"}}],\"total\":1}"};
   return {404, R"({"code":"COLLECTION_NOT_FOUND","message":"Collection not found"})"};
 }
@@ -70,10 +70,9 @@ TEST_CASE("usage errors are 2, help and version are 0") {
   CHECK(code({"collections", "create", "a/b"}) == 2);
   CHECK(code({"import", "x"}) == 2);
   CHECK(code({"search", "docs"}) == 2);
-  CHECK(code({"search", "docs", "[1,\"x\"]"}) == 2);
-  CHECK(code({"search", "docs", "--text", "x", "--filter", "[]"}) == 2);
-  CHECK(code({"search", "docs", "[1]", "--text", "x"}) == 2);
-  CHECK(code({"search", "docs", "[1]", "--hybrid"}) == 2);
+  CHECK(code({"search", "docs", "[1]"}) == 2);
+  CHECK(code({"search", "docs", "--vector", "x"}) == 2);
+  CHECK(code({"search", "docs", "--text", "x", "--filter", "x"}) == 2);
   CHECK(code({"completion", "tcsh"}) == 2);
   CHECK(run("ftp://x", {"status"}).code == 2);
   CHECK(code({"--ca-cert", "/nonexistent.pem", "--endpoint", "https://127.0.0.1:1", "status"}) == 2);
@@ -191,25 +190,24 @@ TEST_CASE("delete asks, and does nothing without an answer") {
   CHECK(run(node.url(), {"--yes", "collections", "delete", "docs"}).code == 0);
 }
 
-TEST_CASE("search: the three ways, the filter, and a table that no payload can spoil") {
+TEST_CASE("query: the three ways, the filter, and a table that no payload can spoil") {
   scripted_node node(small_node);
   const auto last = [&] { return node.requests().back(); };
-  const auto hit = run(node.url(), {"search", "docs", "[0.25,-1]", "--limit", "3", "--ef", "64", "--exact"});
+  const auto hit = run(node.url(), {"query", "docs", "--vector", "[0.25,-1]", "--limit", "3", "--ef", "64", "--exact"});
   CHECK(hit.code == 0);
-  CHECK(last().target == "/collections/docs/search");
-  CHECK(last().body == R"({"vector":[0.25,-1],"params":{"ef":64,"exact":true},"limit":3,"include_vectors":false})");
+  CHECK(last().target == "/collections/docs/query");
+  CHECK(last().body == R"({"vector":[0.25,-1],"limit":3,"ef":64,"exact":true})");
   CHECK(has(hit.out, "0.9100"));
   CHECK_FALSE(has(hit.out, "\x1b"));
   run(node.url(), {"search", "docs", "--text", "bee", "--filter", R"({"must":[]})"});
-  CHECK(last().target == "/collections/docs/search/text");
-  CHECK(has(last().body, R"("filter":{"must":[]})"));
-  run(node.url(), {"search", "docs", "-", "--text", "bee", "--hybrid", "--alpha", "0.5"}, {"[1,2]", false, {}});
-  CHECK(last().target == "/collections/docs/hybrid_search");
-  CHECK(has(last().body, R"("query":"bee","vector":[1,2],"alpha":0.5)"));
+  CHECK(last().target == "/collections/docs/query");
+  CHECK(last().body == R"({"filter":{"must":[]},"text":"bee"})");
+  run(node.url(), {"query", "docs", "bee", "--vector", "-", "--alpha", "0.5"}, {"[1,2]", false, {}});
+  CHECK(last().body == R"({"vector":[1,2],"text":"bee","alpha":0.5})");
   scratch_directory dir;
-  run(node.url(), {"search", "docs", "@" + dir.write("v.json", "[3,4]")});
+  run(node.url(), {"query", "docs", "--vector", "@" + dir.write("v.json", "[3,4]")});
   CHECK(has(last().body, "[3,4]"));
-  CHECK(run(node.url(), {"search", "docs", "@" + dir.path("none")}).code == 2);
+  CHECK(run(node.url(), {"query", "docs", "--vector", "@" + dir.path("none")}).code == 2);
 }
 
 TEST_CASE("the credential is sent and never shown") {
@@ -328,7 +326,7 @@ TEST_CASE("completion: zsh and fish name every command") {
     const auto script = run("http://127.0.0.1:1", {"completion", shell});
     CHECK(script.code == 0);
     for (const char* word :
-         {"status", "collections", "create", "delete", "import", "search", "doctor", "verify", "bvecs", "endpoint"})
+         {"status", "collections", "create", "delete", "import", "query", "doctor", "verify", "bvecs", "endpoint"})
       CHECK(has(script.out, word));
   }
   const command_spec root{"x", "h", {}, {}, false, {}};
@@ -346,7 +344,7 @@ TEST_CASE("a node that answers with the wrong kinds is an error or an empty cell
                                                     {"collections"},
                                                     {"collections", "show", "x"},
                                                     {"collections", "delete", "x", "--yes"},
-                                                    {"search", "x", "[1]"},
+                                                    {"query", "x", "--vector", "[1]"},
                                                     {"doctor"}}) {
       const auto r = run(node.url(), command);
       CHECK((r.code == 0 || r.code == 1));

@@ -28,7 +28,7 @@ constexpr named_schema named[] = {
      " description: string, embedding_provider: string, provider_model?: string, vector_source?: string, text_analysis: TextAnalysis, vector_count: integer, document_count: integer, size_bytes: integer, size: CollectionSize, quantization: {enabled: boolean, type: string, bits: integer},"
      " normalization: {enabled: boolean, level: string}, hnsw: Hnsw, indexing_status: IndexingStatus, status: \"ready\" | \"indexing\" | \"degraded\","
      " replication_factor: integer, write_consistency_factor: integer, created_at: string, updated_at: string,"
-     " named_vectors?: object, datatype?: string, optional_vector?: boolean, on_disk?: boolean}"},
+     " named_vectors?: object, datatype?: string, optional_vector?: boolean, on_disk?: boolean, ttl_secs?: integer}"},
     {"CollectionSize", "{total: string, total_bytes: integer, index: string, index_bytes: integer, payload: string, payload_bytes: integer}"},
     {"Hnsw", "{m?: integer, ef_construction|ef_construct?: integer, ef_search?: integer}"},
     {"TextAnalysis", "{language?: string, tokenizer?: \"standard\" | \"code\" | \"basic\", accent_folding?: boolean, stop_words?: boolean | [string], fields?: object}"},

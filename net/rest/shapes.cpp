@@ -71,6 +71,7 @@ void write_collection_members(json_writer& w, const collection_summary& c) {
   w.key("normalization").begin_object().member("enabled", false).member("level", "none").end_object();
   write_hnsw(w, config);
   if (c.record.schema()->on_disk()) w.member("on_disk", true);
+  if (c.record.ttl_seconds != 0) w.member("ttl_secs", c.record.ttl_seconds);
   // Segment files are mapped.
   w.member("storage_type", "mmap").key("sharding").begin_object().member("enabled", config.shard_count > 1);
   w.member("shard_count", config.shard_count);

@@ -16,6 +16,8 @@ using namespace waggle::ctl;
 using namespace waggle::ctl::test;
 
 namespace {
+bool writes_points(const seen_request& r) { return r.target.ends_with("/points?create=false"); }
+
 /// A node with one collection that remembers what was inserted and applies a request id once.
 struct store {
   std::mutex mutex;
@@ -34,8 +36,8 @@ struct store {
     if (!root) return {400, R"({"code":"PARSE_ERROR","message":"bad"})"};
     if (!applied.insert(r.headers.at("x-waggle-request-id")).second) ++repeats;
     std::string results;
-    std::uint64_t taken = 0, failed = 0, index = 0;
-    for (const auto item : (*root)[r.target.starts_with("/insert_texts") ? "texts" : "vectors"].as_array()) {
+    std::uint64_t failed = 0, index = 0;
+    for (const auto item : (*root)["points"].as_array()) {
       const json_value value(item);
       const std::string id(value["id"].as_string());
       if (!results.empty()) results += ',';
@@ -47,13 +49,11 @@ struct store {
       }
       results += "\"status\":\"ok\"}";
       points.insert_or_assign(id, value.to_text());
-      ++taken;
     }
-    return {200, "{\"successful_operations\":" + std::to_string(taken) + ",\"failed\":" + std::to_string(failed) +
-                     ",\"results\":[" + results + "]}"};
+    return {200, "{\"failed\":" + std::to_string(failed) + ",\"results\":[" + results + "]}"};
   }
   canned_answer operator()(const seen_request& r) {
-    if (r.target.starts_with("/insert_")) return insert(r);
+    if (writes_points(r)) return insert(r);
     const std::lock_guard lock(mutex);
     if (r.method == "POST" && r.target == "/collections") {
       exists = true;
@@ -90,7 +90,7 @@ std::uint64_t number(const std::string& json, const char* name) {
 int inserts(const scripted_node& node) {
   const auto all = node.requests();
   return static_cast<int>(
-      std::count_if(all.begin(), all.end(), [](auto& r) { return r.target.starts_with("/insert_"); }));
+      std::count_if(all.begin(), all.end(), [](auto& r) { return writes_points(r); }));
 }
 }  // namespace
 
@@ -115,7 +115,7 @@ TEST_CASE("import: a refused batch is sent again with the same request id, and R
   store db;
   std::atomic<int> calls{0};
   scripted_node node([&](const seen_request& r) -> canned_answer {
-    if (!r.target.starts_with("/insert_")) return db(r);
+    if (!writes_points(r)) return db(r);
     switch (calls++) {
       case 0: return {429, R"({"code":"QUEUE_FULL","message":"full"})", "Retry-After: 1\r\n"};
       case 1: return {503, R"({"code":"NOT_READY","message":"soon"})"};
@@ -142,7 +142,7 @@ TEST_CASE("import: a refused batch is sent again with the same request id, and R
 TEST_CASE("import: retries end, and what cannot get better is not retried") {
   const auto attempt = [](canned_answer answer, int& tries) {
     store db;
-    scripted_node node([&](const seen_request& r) { return r.target.starts_with("/insert_") ? answer : db(r); });
+    scripted_node node([&](const seen_request& r) { return writes_points(r) ? answer : db(r); });
     scratch_directory dir;
     const auto file = dir.write("a.jsonl", lines(0, 3));
     const auto r = run(node.url(), {"import", file, "--collection", "c", "--connections", "1", "--retries", "2"});
@@ -163,7 +163,7 @@ TEST_CASE("import: retries end, and what cannot get better is not retried") {
   CHECK(tries == 1);
   CHECK(attempt({200, "not json"}, tries).code == 1);
   CHECK(attempt({200, R"({"status":"a proxy says hello"})"}, tries).code == 1);
-  CHECK(attempt({200, R"({"successful_operations":1,"failed":2,"results":[]})"}, tries).code == 1);
+  CHECK(attempt({200, R"({"failed":2,"results":[]})"}, tries).code == 1);
   CHECK(attempt({200, R"({"results":[{"index":99,"status":"error"}]})"}, tries).code == 1);
 }
 
@@ -171,7 +171,7 @@ TEST_CASE("import: --resume continues behind the acknowledged prefix and counts 
   store db;
   std::atomic<int> allowed{3};
   scripted_node node([&](const seen_request& r) -> canned_answer {
-    if (r.target.starts_with("/insert_") && allowed-- <= 0)
+    if (writes_points(r) && allowed-- <= 0)
       return {500, R"({"code":"INTERNAL_ERROR","message":"crash"})"};
     return db(r);
   });
@@ -254,7 +254,7 @@ TEST_CASE("import: a signal stops it in order, and --resume loads the rest") {
     store db;
     std::atomic<int> batches{0};
     scripted_node node([&, number = number](const seen_request& r) {
-      if (r.target.starts_with("/insert_") && ++batches == 3) ::kill(::getpid(), number);
+      if (writes_points(r) && ++batches == 3) ::kill(::getpid(), number);
       return db(r);
     });
     scratch_directory dir;
@@ -275,7 +275,7 @@ TEST_CASE("import: a changed source is not resumed, a damaged state file is no c
   store db;
   std::atomic<bool> broken{true};
   scripted_node node([&](const seen_request& r) -> canned_answer {
-    if (broken && r.target.starts_with("/insert_")) return {500, "{}"};
+    if (broken && writes_points(r)) return {500, "{}"};
     return db(r);
   });
   scratch_directory dir;
@@ -343,7 +343,7 @@ TEST_CASE("import: texts, and records that have both") {
                 "{\"id\":\"w\",\"vector\":[1,2],\"text\":\"lost?\",\"payload\":{\"content\":\"own\"}}\n"
                 "{\"id\":\"x\",\"vector\":[1,2],\"text\":\"kept\",\"payload\":{\"a\":{\"content\":1}}}\n");
   CHECK(run(node.url(), {"import", file, "--collection", "c"}).code == 0);
-  CHECK(db.points.at("t") == R"({"id":"t","text":"a \"bee\"","metadata":{"pos":"noun"}})");
+  CHECK(db.points.at("t") == R"({"id":"t","text":"a \"bee\"","payload":{"pos":"noun"}})");
   CHECK(db.points.at("v").find(R"("payload":{"content":"both","k":1})") != std::string::npos);
   CHECK(db.points.at("w").find(R"("payload":{"content":"lost?","source_content":"own"})") != std::string::npos);
   CHECK(db.points.at("x").find(R"("payload":{"content":"kept","a":{"content":1}})") != std::string::npos);
@@ -414,7 +414,7 @@ TEST_CASE("the acknowledged prefix has no gaps, whatever the order of acknowledg
 }
 
 TEST_CASE("a batch closes at its number of bytes, records, or kind") {
-  batch_builder builder("c", "run", 3, 5);
+  batch_builder builder("run", 3, 5);
   import_record r;
   r.id = "1";
   r.vector = {1};
@@ -428,7 +428,7 @@ TEST_CASE("a batch closes at its number of bytes, records, or kind") {
   CHECK(builder.fits(r));
   const auto batch = builder.take(10, 1);
   CHECK(batch.index == 5);
-  CHECK(batch.body == R"({"collection":"c","vectors":[{"id":"1","vector":[1]}]})");
+  CHECK(batch.body == R"({"continue_on_error":true,"points":[{"id":"1","vector":[1]}]})");
   text.text = std::string(batch_body_bytes_max, 'x');
   builder.add(text);
   CHECK(builder.full());

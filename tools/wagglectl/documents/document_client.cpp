@@ -40,10 +40,7 @@ outcome<json_value> document_client::json_of(const outcome<http_response>& respo
 
 outcome<void> document_client::check_support() {
   const auto response = send("POST", "/documents", R"({"documents":[]})");
-  const auto code = response ? error_code_of(*response) : "";
-  if (code == "COLLECTION_NOT_FOUND") return {};
-  if (code == "ROUTE_NOT_FOUND")
-    return command_failure(exit_code::failed, "The node has no routes for documents", "upgrade it to 0.3.0 or later");
+  if (response && error_code_of(*response) == "COLLECTION_NOT_FOUND") return {};
   const auto answer = json_of(response);
   if (!answer) return answer.error();
   if (!(*answer)["documents"].is_array()) return unexpected_answer();
@@ -98,6 +95,13 @@ outcome<std::string> document_client::stored_text(const std::string& id) {
   if (!answer && answer.error().code == exit_code::not_found) return std::string();
   if (!answer) return answer.error();
   return std::string(text_of((*answer)["text"]));
+}
+
+outcome<std::string> document_client::stored_metadata(const std::string& id) {
+  const auto answer = json_of(send("GET", "/documents/" + encode_segment(id) + "?with_text=false"));
+  if (!answer && answer.error().code == exit_code::not_found) return std::string();
+  if (!answer) return answer.error();
+  return (*answer)["metadata"].to_text();
 }
 
 outcome<bool> document_client::is_pending(const std::string& id) {

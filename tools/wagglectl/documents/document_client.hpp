@@ -30,7 +30,7 @@ class document_client {
  public:
   document_client(batch_sender sender, const std::string& collection);
 
-  /// Fails if the node or the collection takes no documents, or not from this key. It writes nothing.
+  /// Fails if the collection takes no documents, or not from this key. It writes nothing.
   outcome<void> check_support();
   /// `status` may be "".
   outcome<known_documents> list(const std::string& status);
@@ -40,6 +40,8 @@ class document_client {
   outcome<void> remove(const std::string& id);
   /// "" if it is gone, or has lost chunks.
   outcome<std::string> stored_text(const std::string& id);
+  /// JSON; "" if it is gone.
+  outcome<std::string> stored_metadata(const std::string& id);
   outcome<bool> is_pending(const std::string& id);
   /// After at most `wait_ms`, or as soon as no more than `until_chunks` are left.
   outcome<backlog_state> backlog(int wait_ms, std::uint64_t until_chunks);

@@ -81,8 +81,9 @@ class document_import {
     auto& ledger = ledger_.emplace(context_.io, import_state(), std::move(how));
     if (auto opened = ledger.open(); !opened) return opened.error();
     interruption signals([&ledger] { ledger.stop({exit_code::interrupted, "Interrupted"}); });
-    auto done =
-        document_run({context_.io, options_, files_, known_, loader_, node_, ledger, report_.dry_run}).run(report_);
+    const bool has_ttl = collection_ && collection_->has_ttl;
+    auto done = document_run({context_.io, options_, files_, known_, loader_, node_, ledger, report_.dry_run, has_ttl})
+                    .run(report_);
     if (auto closed = ledger.close(true); !closed) return closed.error();
     if (!done) return stopped(done.error(), signals.signal());
     report_.samples = ledger.sample_rejects();

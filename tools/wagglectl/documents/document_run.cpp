@@ -1,8 +1,10 @@
 #include "tools/wagglectl/documents/document_run.hpp"
 
 #include <algorithm>
+#include <filesystem>
 #include <numeric>
 #include <ostream>
+#include <ranges>
 
 #include "base/names.hpp"
 #include "base/text_out.hpp"
@@ -18,6 +20,23 @@ std::uint64_t bytes_of(const std::vector<source_file>& files) {
                                [](const source_file& file) { return file.bytes; });
 }
 
+/// The members of `inherited`, which may be "", but for those that say where its file was.
+std::string with_inherited(const std::string& own, const std::string& inherited) {
+  json_parser own_parser, inherited_parser;
+  const auto from_file = own_parser.parse(own), earlier = inherited_parser.parse(inherited);
+  if (!from_file || !earlier || !earlier->is_object()) return own;
+  std::string metadata;
+  json_writer w(metadata);
+  w.begin_object();
+  const auto names_file = [](std::string_view key) { return key == "file_path" || key == "source_id"; };
+  for (const auto member : from_file->as_object())
+    if (names_file(member.key)) w.member_raw(member.key, json_value(member.value).to_text());
+  for (const auto member : earlier->as_object())
+    if (!names_file(member.key)) w.member_raw(member.key, json_value(member.value).to_text());
+  w.end_object();
+  return metadata;
+}
+
 }  // namespace
 
 document_run::document_run(parts with)
@@ -26,7 +45,10 @@ document_run::document_run(parts with)
       progress_(with.io, with.files.size(), bytes_of(with.files)),
       hashes_(with.files.size()),
       stall_(with.options.retries) {
-  for (const auto& [id, known] : with_.known) ids_by_source_.emplace(known.source, id);
+  for (const auto& [id, known] : with_.known) {
+    ids_by_source_.emplace(known.source, id);
+    ids_by_hash_.emplace(known.hash, id);
+  }
 }
 
 outcome<void> document_run::run(import_report& report) {
@@ -115,10 +137,11 @@ void document_run::take_file(std::uint32_t file) {
   if (!id) return;
   const auto known = with_.known.find(*id);
   const bool is_new = known == with_.known.end();
-  // Without these options it is put again, which renews its TTL.
-  const bool may_skip = options.sync || options.resume || with_.dry_run;
-  if (may_skip && !is_new && known->second.hash == *hash && known->second.source == source &&
-      known->second.status != "failed") {
+  const bool is_same =
+      !is_new && known->second.hash == *hash && known->second.source == source && known->second.status != "failed";
+  // Otherwise it is put again, which renews its TTL.
+  const bool may_skip = (options.sync && !with_.has_ttl) || options.resume || with_.dry_run;
+  if (may_skip && is_same) {
     ++counts_.unchanged;
     ++(options.resume ? resumed_ : taken_);
     if (known->second.status == "pending") pending_.push_back({file, *id, false});
@@ -140,10 +163,12 @@ void document_run::take_file(std::uint32_t file) {
   const bool may_lose_members = !is_new && content->is_markdown && known->second.hash != *hash;
   const auto earlier = may_lose_members ? with_.node.stored_text(*id) : outcome<std::string>(std::string());
   if (!earlier) return reject(file, earlier.error().message);
+  const auto inherited = is_new && options.sync ? metadata_of_renamed(file) : outcome<std::string>(std::string());
+  if (!inherited) return reject(file, inherited.error().message);
   json_writer w(batch_.emplace_back());
   w.begin_object().member("id", *id).member("text", content->text);
   if (is_new)
-    w.member_raw("metadata", content->metadata);
+    w.member_raw("metadata", with_inherited(content->metadata, *inherited));
   else
     w.member_raw("metadata_patch", with_.loader.metadata_patch(from, *content, *earlier));
   w.member("source", source)
@@ -151,11 +176,27 @@ void document_run::take_file(std::uint32_t file) {
       .member("syntax", content->is_markdown ? "markdown" : "plain")
       .end_object();
   batch_bytes_ += batch_.back().size();
-  in_batch_.push_back({file, *id, is_new});
+  in_batch_.push_back({file, *id, is_new, is_same && with_.has_ttl});
+}
+
+outcome<std::string> document_run::metadata_of_renamed(std::uint32_t file) {
+  const auto file_name = [](const std::string& path) { return std::filesystem::path(path).filename(); };
+  std::vector<std::string> gone, moved;
+  const auto [first, last] = ids_by_hash_.equal_range(hashes_[file]);
+  for (const auto& [hash, id] : std::ranges::subrange(first, last)) {
+    const auto& source = with_.known.at(id).source;
+    if (!origins_.is_gone(source)) continue;
+    gone.push_back(id);
+    if (file_name(source) == file_name(with_.files[file].path)) moved.push_back(id);
+  }
+  if (moved.size() == 1) gone = moved;
+  // Metadata may say who reads a document, so that of another one would be worse than none.
+  if (gone.size() > 1) warn(file, "several files that are gone had its content, so it takes the metadata of none");
+  return gone.size() == 1 ? with_.node.stored_metadata(gone.front()) : outcome<std::string>(std::string());
 }
 
 void document_run::count_accepted(const open_document& document, bool changed) {
-  ++(document.is_new ? counts_.added : changed ? counts_.changed : counts_.unchanged);
+  ++(document.is_new ? counts_.added : changed && !document.is_renewed ? counts_.changed : counts_.unchanged);
 }
 
 outcome<void> document_run::send_batch() {

@@ -24,6 +24,7 @@ class document_run {
     document_client& node;
     import_ledger& ledger;
     bool dry_run;
+    bool has_ttl;  ///< the collection's documents expire unless they are put again
   };
   explicit document_run(parts with);
 
@@ -35,6 +36,7 @@ class document_run {
     std::uint32_t file = 0;
     std::string id;
     bool is_new = false;
+    bool is_renewed = false;  ///< it is put only for its TTL
   };
   struct tallied_warning {
     std::uint32_t first_file = 0;
@@ -46,6 +48,8 @@ class document_run {
   void take_file(std::uint32_t file);
   /// Its id; none if the file must not be put.
   std::optional<std::string> claim_id(std::uint32_t file, const std::string& source, const std::string& hash);
+  /// Of the document whose file is gone and had the same content; "" if there is no such one.
+  outcome<std::string> metadata_of_renamed(std::uint32_t file);
   outcome<void> send_batch();
   void count_accepted(const open_document& document, bool changed);
   outcome<backlog_state> poll_backlog(int wait_ms, std::uint64_t until_chunks);
@@ -57,10 +61,10 @@ class document_run {
   const parts with_;
   const document_origins origins_;
   document_progress progress_;
-  std::multimap<std::string, std::string> ids_by_source_;  ///< of the known documents
-  std::map<std::string, std::string> sources_by_id_;       ///< of this run's files
-  std::set<std::string> emptied_;                          ///< ids
-  std::vector<std::string> hashes_;                        ///< by file; "" if it cannot be read
+  std::multimap<std::string, std::string> ids_by_source_, ids_by_hash_;  ///< of the known documents
+  std::map<std::string, std::string> sources_by_id_;                     ///< of this run's files
+  std::set<std::string> emptied_;                                        ///< ids
+  std::vector<std::string> hashes_;                                      ///< by file; "" if it cannot be read
   std::map<std::string, std::uint32_t> rejected_by_hash_;
   std::vector<std::string> batch_;
   std::vector<open_document> in_batch_, pending_;

@@ -92,9 +92,6 @@ class reembedding_run {
     const auto found = api.get("/collections/" + encode_segment(collection_));
     if (!found) return found.error();
     const auto source = text_of((*found)["vector_source"]);
-    if (source.empty())
-      return command_failure(exit_code::failed, "The node cannot embed a collection again",
-                             "upgrade it to 0.3.0 or later");
     replacement_ = std::string(text_of((*found)["name"])) + "-reembedding";
     const bool may_be_own = source == "client" || source == "automatic";
     if (!may_be_own && (provider_ != no_provider || source == "none")) return {};

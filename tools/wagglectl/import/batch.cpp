@@ -83,9 +83,7 @@ void batch_builder::add(const import_record& r) {
   std::string& body = batch_.body;
   if (empty()) {
     batch_.what = kind_of(r);
-    body = "{\"collection\":";
-    append_json_string(body, collection_);
-    body += batch_.what == import_batch::kind::vectors ? ",\"vectors\":[" : ",\"texts\":[";
+    body = R"({"continue_on_error":true,"points":[)";
   } else {
     body += ',';
   }
@@ -109,10 +107,7 @@ void batch_builder::add(const import_record& r) {
     batch_.text_bytes += r.text.size();
     body += ",\"text\":";
     append_json_string(body, r.text);
-    if (!r.payload.empty()) {
-      body += ",\"metadata\":";
-      body += r.payload;
-    }
+    if (!r.payload.empty()) body.append(",\"payload\":").append(r.payload);
   }
   body += r.more;
   body += '}';

@@ -1,5 +1,5 @@
 #pragma once
-// Records become request bodies. A batch holds one kind of record (vectors or texts), so that it is one request.
+// Records become bodies for `/points`. A batch holds vectors or texts, because not every collection takes both at once.
 // Pure; one thread at a time.
 #include <cstdint>
 #include <functional>
@@ -32,11 +32,8 @@ struct import_batch {
 
 class batch_builder {
  public:
-  batch_builder(std::string collection, std::string run_id, std::uint32_t records_max, std::uint64_t first_index)
-      : collection_(std::move(collection)),
-        run_id_(std::move(run_id)),
-        records_max_(records_max),
-        index_(first_index) {}
+  batch_builder(std::string run_id, std::uint32_t records_max, std::uint64_t first_index)
+      : run_id_(std::move(run_id)), records_max_(records_max), index_(first_index) {}
 
   /// False when `r` does not fit the open batch (another kind, or full): take() it first.
   bool fits(const import_record& r) const;
@@ -53,7 +50,6 @@ class batch_builder {
   import_batch take(std::uint64_t offset, std::uint64_t consumed);
 
  private:
-  std::string collection_;
   std::string run_id_;
   std::uint32_t records_max_;
   std::uint64_t index_;

@@ -33,24 +33,21 @@ outcome<batch_result> read_answer(const import_batch& batch, const http_response
   const auto root = parser.parse(response.body);
   if (!root || !root->is_object())
     return command_failure(exit_code::failed, "The node's answer to a batch is not JSON");
-  batch_result out;
-  const auto results = (*root)["results"];
-  if (results.is_array()) {
-    for (const auto item : results.as_array()) {
-      const json_value result(item);
-      std::uint64_t index = 0;
-      if (text_of(result["status"]) != "error" || !result["index"].get_uint64(index)) continue;
-      if (index >= batch.positions.size())
-        return command_failure(exit_code::failed, "The node's answer names an item that was not sent");
-      std::string reason = "the node rejected it: ";
-      reason += result["error"].is_string() ? text_of(result["error"]) : text_of(result["error_type"]);
-      out.rejected.push_back({batch.positions[index], std::move(reason), batch.files[index]});
-    }
-  }
   // Every record is either taken or named; anything else (a proxy's own 200, a miscount) must not pass for success.
-  std::uint64_t taken = 0;
-  if (!(*root)["successful_operations"].get_uint64(taken) || taken + out.rejected.size() != batch.positions.size())
-    return command_failure(exit_code::failed, "The node's answer does not account for every record of a batch");
+  const command_failure miscount(exit_code::failed, "The node's answer does not account for every record of a batch");
+  const auto results = (*root)["results"];
+  if (!results.is_array() || results.size() != batch.positions.size()) return miscount;
+  batch_result out;
+  std::size_t index = 0;
+  for (const auto item : results.as_array()) {
+    const json_value result(item);
+    if (result["error"].is_string())
+      out.rejected.push_back(
+          {batch.positions[index], "the node rejected it: " + std::string(result["error"].as_string()), batch.files[index]});
+    else if (text_of(result["status"]) != "ok")
+      return miscount;
+    ++index;
+  }
   return out;
 }
 
@@ -62,12 +59,12 @@ int batch_sender::pause_before(std::uint32_t attempt, const outcome<http_respons
   return static_cast<int>(std::min<std::int64_t>(pause, policy_.pause_ms_max));
 }
 
-outcome<batch_result> batch_sender::send(const import_batch& batch) {
+outcome<batch_result> batch_sender::send(const std::string& collection, const import_batch& batch) {
   if (batch.positions.empty()) return batch_result{};
   http_request request;
   request.method = "POST";
-  request.target = batch.what == import_batch::kind::vectors ? "/insert_vectors" : "/insert_texts";
-  request.target += "?create=false";  // a collection that is deleted meanwhile must not return with default settings
+  // A collection that is deleted meanwhile must not return with default settings.
+  request.target = "/collections/" + encode_segment(collection) + "/points?create=false";
   request.body = batch.body;
   request.headers.emplace_back("X-Waggle-Request-Id", batch.request_id);
   request.repeatable = true;
@@ -77,20 +74,20 @@ outcome<batch_result> batch_sender::send(const import_batch& batch) {
   const bool is_taken = (response->status >= 200 && response->status <= 299) || response->status == all_items_rejected;
   if (!is_taken && !is_refused_by_model(*response)) return failure_of(*response);
   if (is_taken) refused_in_a_row_ = 0;
-  auto answer = is_taken ? read_answer(batch, *response) : send_in_halves(batch, failure_of(*response));
+  auto answer = is_taken ? read_answer(batch, *response) : send_in_halves(collection, batch, failure_of(*response));
   if (answer) answer->retries += retries;
   return answer;
 }
 
-outcome<batch_result> batch_sender::send_in_halves(const import_batch& batch, const command_failure& refusal) {
+outcome<batch_result> batch_sender::send_in_halves(const std::string& collection, const import_batch& batch, const command_failure& refusal) {
   // So many show that the provider refuses everything.
   constexpr std::uint32_t refused_in_a_row_max = 32;
   const auto count = batch.positions.size();
   if (count == 1 && ++refused_in_a_row_ >= refused_in_a_row_max) return refusal;
   if (count == 1) return batch_result{0, {{batch.positions[0], refusal.message, batch.files[0]}}};
-  auto first = send(slice_of(batch, 0, count / 2));
+  auto first = send(collection, slice_of(batch, 0, count / 2));
   if (!first) return first;
-  auto second = send(slice_of(batch, count / 2, count));
+  auto second = send(collection, slice_of(batch, count / 2, count));
   if (!second) return second;
   first->retries += second->retries;
   std::ranges::move(second->rejected, std::back_inserter(first->rejected));

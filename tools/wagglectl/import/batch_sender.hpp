@@ -40,13 +40,13 @@ class batch_sender {
   /// Tried again: no connection, 408, 429 (but QUOTA_EXCEEDED), 502, 503, 504. The batch's request id stays the same,
   /// so the node applies it once. Texts that the model refuses are found by halving the batch, and rejected. Anything
   /// else ends the import.
-  outcome<batch_result> send(const import_batch& batch);
+  outcome<batch_result> send(const std::string& collection, const import_batch& batch);
   /// The last response to any request that may be repeated, after the same retries. `retries` counts them.
   outcome<http_response> deliver(const http_request& request, std::uint32_t& retries);
 
  private:
   int pause_before(std::uint32_t attempt, const outcome<http_response>& last) const;
-  outcome<batch_result> send_in_halves(const import_batch& batch, const command_failure& refusal);
+  outcome<batch_result> send_in_halves(const std::string& collection, const import_batch& batch, const command_failure& refusal);
   std::uint32_t refused_in_a_row_ = 0;
   http_client client_;
   retry_policy policy_;

@@ -14,7 +14,7 @@
 
 namespace waggle::ctl {
 namespace {
-constexpr std::size_t records_compared = 16;
+constexpr std::size_t records_inspected = 16;
 constexpr auto documents_remedy = "import documents by themselves, with --sync";
 
 command_failure usage(std::string text, std::string remedy = {}) {
@@ -166,7 +166,7 @@ outcome<void> importer::plan_collection(const std::deque<source_event>& first, b
   planned_fields_ = guesses ? guess_text_fields(summary_.layout, first) : summary_.layout.text_fields;
   if (dry_run) return {};
   auto made = target_collection(http_client(where_, client_), options_.collection)
-                  .create({dimension, metric, options_.embedding_provider, options_.language, summary_.layout.named_vectors, planned_fields_, guesses && !planned_fields_.empty(), options_.embed_missing && !summary_.layout.vector.empty()}, exported, warnings_);
+                  .create({dimension, metric, options_.embedding_provider, options_.language, summary_.layout.named_vectors, planned_fields_, options_.embed_missing && !summary_.layout.vector.empty()}, exported, warnings_);
   if (!made && !options_.embedding_provider.empty() && summary_.embeds_texts && summary_.dimension != 0)
     return command_failure(made.error().code, made.error().message + "; the source has vectors of dimension " + std::to_string(dimension) + " in " + summary_.layout.vector,
                            "omit --embedding-provider, or add --no-vector to embed the texts instead");
@@ -178,7 +178,7 @@ outcome<void> importer::plan_collection(const std::deque<source_event>& first, b
   return {};
 }
 
-outcome<void> importer::check_existing(const std::deque<source_event>& first) {
+outcome<void> importer::check_existing() {
   const std::string name = in_quotes(options_.collection);
   const std::string& metric = collection_->metric;
   rejects_zeros_ = metric == "cosine";
@@ -188,21 +188,6 @@ outcome<void> importer::check_existing(const std::deque<source_event>& first) {
   summary_.collection += "; a record replaces the point with its id";
   if (options_.overwrite) return {};
   guard_.emplace(target_collection(http_client(where_, client_), options_.collection), metric == "cosine");
-  if (resumed_) return {};  // the guard checks each batch
-  const auto overlap =
-      target_collection(http_client(where_, client_), options_.collection).compare(first, metric == "cosine");
-  if (!overlap.unchecked.empty())
-    warnings_.push_back("the points of " + name + " could not be compared with the source: " + overlap.unchecked);
-  if (overlap.different == 0) return {};
-  const std::string example = in_quotes(overlap.different_id);
-  if (overlap.generated && overlap.different >= overlap.same)
-    return command_failure(exit_code::conflict,
-                           "The records have no ids, and their generated ids, such as " + example +
-                               ", belong to other points of " + name + "; nothing was loaded",
-                           "add --id-prefix TEXT or --start-id N to keep those points, or --overwrite to replace them");
-  if (overlap.generated) return {};  // the guard rejects those records
-  warnings_.push_back("records replace points of " + name + " that have another text or vector, such as " + example +
-                      "; if these are not their new versions, --id-prefix keeps them apart");
   return {};
 }
 
@@ -222,10 +207,10 @@ outcome<void> importer::prepare(const import_state& start, bool dry_run) {
   if (options_.overwrite) chain_->allow_repeats();
   if (auto opened = chain_->open({start.file, start.offset, start.consumed}); !opened) return opened;
   const auto& first =
-      chain_->look_ahead(options_.limit ? std::min<std::uint64_t>(options_.limit, records_compared) : records_compared);
+      chain_->look_ahead(options_.limit ? std::min<std::uint64_t>(options_.limit, records_inspected) : records_inspected);
   if (resumed_) done_bytes_at_start_ = first.front().behind.done_bytes;
   describe_source(first);
-  if (auto agreed = collection_ ? check_existing(first) : plan_collection(first, dry_run); !agreed) return agreed;
+  if (auto agreed = collection_ ? check_existing() : plan_collection(first, dry_run); !agreed) return agreed;
   settle_texts(first);
   if (print_summary_) print_summary(io_.err, summary_);
   for (const auto& warning : warnings_) io_.err << "warning: " << printable(warning) << '\n';
@@ -341,7 +326,7 @@ void importer::drain(batch_queue& queue, import_ledger& ledger) {
   batch_sender sender(http_client(where_, client_), policy_, [&ledger](int ms) { return ledger.pause(ms); });
   while (auto batch = queue.pop()) {
     const auto began = std::chrono::steady_clock::now();
-    auto sent = sender.send(*batch);
+    auto sent = sender.send(options_.collection, *batch);
     if (!sent) {
       ledger.stop(sent.error());
       queue.close(true);
@@ -376,7 +361,7 @@ outcome<import_report> importer::run() {
   import_ledger ledger(io_, *start, ledger_setup());
   if (auto opened = ledger.open(); !opened) return opened.error();
   reject_documents(ledger);
-  batch_builder builder(options_.collection, start->run_id, options_.batch_records, start->next_batch);
+  batch_builder builder(start->run_id, options_.batch_records, start->next_batch);
   batch_queue queue(std::size_t{options_.connections} * 2);
   {
     interruption signals([&] {

@@ -64,7 +64,7 @@ class importer {
   outcome<void> prepare(const import_state& start, bool dry_run);
   void describe_source(const std::deque<source_event>& first);
   outcome<void> plan_collection(const std::deque<source_event>& first, bool dry_run);
-  outcome<void> check_existing(const std::deque<source_event>& first);
+  outcome<void> check_existing();
   /// Tells the user and the reader which texts the collection searches.
   void settle_texts(const std::deque<source_event>& first);
   import_ledger::setup ledger_setup() const;

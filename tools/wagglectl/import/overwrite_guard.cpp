@@ -7,7 +7,7 @@
 namespace waggle::ctl {
 
 void overwrite_guard::add(const import_record& record) {
-  if (!record.generated_id || !total_.unchecked.empty()) return;
+  if (!total_.unchecked.empty()) return;
   pending_.push_back(record);
   pending_bytes_ +=
       record.text.size() + record.payload.size() + record.more.size() + record.vector.size() * sizeof(float);
@@ -17,9 +17,14 @@ outcome<std::vector<rejected_record>> overwrite_guard::check() {
   std::vector<rejected_record> rejected;
   if (pending_.empty()) return rejected;
   pending_bytes_ = 0;
-  const auto records = std::exchange(pending_, {});
-  auto overlap = target_.compare_batch(records, by_direction_);
-  total_.unchecked = overlap.unchecked;
+  std::vector<import_record> records, with_own_ids;
+  for (auto& record : std::exchange(pending_, {}))
+    (record.generated_id ? records : with_own_ids).push_back(std::move(record));
+  const auto replaced = target_.compare(with_own_ids, by_direction_);
+  if (total_.different == 0) total_.different_id = replaced.different_id;
+  total_.different += replaced.different;
+  auto overlap = target_.compare(records, by_direction_);
+  total_.unchecked = overlap.unchecked.empty() ? replaced.unchecked : overlap.unchecked;
   if (overlap.different > 0 && overlap.different >= overlap.same)
     return command_failure(exit_code::conflict,
                            "The records have no ids, and their generated ids, such as " +
@@ -40,11 +45,15 @@ outcome<std::vector<rejected_record>> overwrite_guard::check() {
 
 std::vector<std::string> overwrite_guard::warnings() const {
   std::vector<std::string> all;
+  if (total_.different > 0)
+    all.push_back("records replace points that have another text or vector: " + std::to_string(total_.different) +
+                  ", such as " + in_quotes(total_.different_id) +
+                  "; if these are not their new versions, --id-prefix keeps them apart");
   if (total_.losing_fields > 0)
     all.push_back("generated ids replace points with payload fields that the records lack: " +
                   std::to_string(total_.losing_fields));
   if (!total_.unchecked.empty())
-    all.push_back("not all generated ids could be compared with the collection's points: " + total_.unchecked);
+    all.push_back("not all records could be compared with the collection's points: " + total_.unchecked);
   return all;
 }
 

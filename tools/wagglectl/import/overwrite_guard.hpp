@@ -1,6 +1,6 @@
 #pragma once
-// Ids that are made from positions may belong to the points of another file. This compares each batch with the points
-// that it would replace, before it is sent. One thread at a time.
+// The ids of a source may belong to the points of another, above all ids that are made from positions. This compares
+// each batch with the points that it would replace, before it is sent. One thread at a time.
 #include <cstdint>
 #include <string>
 #include <utility>
@@ -16,12 +16,12 @@ class overwrite_guard {
   overwrite_guard(target_collection target, bool by_direction)
       : target_(std::move(target)), by_direction_(by_direction) {}
 
-  /// Ignores a record that has an id of its own.
   void add(const import_record& record);
   /// Whether it holds a batch's worth, in records or in bytes.
   bool full(std::size_t records) const { return pending_.size() >= records || pending_bytes_ >= record_bytes_max; }
-  /// Those of the records since the last call that would replace another point. It fails unless most of those that have
-  /// a point are that point: otherwise the source is another file altogether.
+  /// Of the records since the last call, those whose generated ids would replace another point. It fails unless most of
+  /// those that have a point are that point: otherwise the source is another file altogether. A record with an id of
+  /// its own may be a new version, so it is only counted.
   outcome<std::vector<rejected_record>> check();
   std::vector<std::string> warnings() const;
 
@@ -30,7 +30,7 @@ class overwrite_guard {
   bool by_direction_;
   std::vector<import_record> pending_;
   std::size_t pending_bytes_ = 0;
-  id_overlap total_;
+  id_overlap total_;  ///< `different` counts records with ids of their own
 };
 
 }  // namespace waggle::ctl

@@ -50,11 +50,9 @@ collection_facts facts_of(const json_value& collection) {
           source != "client" && source != "none",
           analysis.is_object() ? analysis.to_text() : "{}",
           fields_of_analysis(analysis),
-          collection["optional_vector"].is_bool() && collection["optional_vector"].as_bool()};
+          collection["optional_vector"].is_bool() && collection["optional_vector"].as_bool(),
+          collection["ttl_secs"].is_number()};
 }
-
-/// What an earlier release answers to a setting that it lacks, or a node whose upgrade is not finalized.
-bool is_refusal(const command_failure& why) { return why.code == exit_code::failed || why.code == exit_code::conflict; }
 
 /// Joining the chunks of a text does not restore all of its white space.
 std::string without_space(std::string_view text) {
@@ -202,36 +200,11 @@ outcome<collection_facts> target_collection::create(const new_collection& wanted
   // Unless it is named, `none` leaves room for vectors of the default dimension.
   const bool has_only_texts = wanted.dimension == 0 && wanted.named_vectors.empty();
   if (provider.empty() && has_only_texts && default_provider() == no_provider) provider = no_provider;
-  auto made = declare(wanted, exported, provider);
-  if (made || !wanted.guesses_text_fields || !is_refusal(made.error())) return made;
-  new_collection without_fields = wanted;
-  without_fields.text_fields.clear();
-  return declare(without_fields, exported, provider);
+  return declare(wanted, exported, provider);
 }
 
-id_overlap target_collection::compare(const std::deque<source_event>& first, bool by_direction) {
-  id_overlap overlap;
-  for (const auto& event : first) {
-    if (event.what != read_event::record) continue;
-    std::string body;
-    json_writer(body).begin_object().member("collection", name_).member("id", event.record.id).end_object();
-    const auto point = api_.post("/vector", std::move(body));
-    if (!point && point.error().code == exit_code::not_found) continue;
-    if (!point) {
-      overlap.unchecked = point.error().message;
-      break;
-    }
-    if (holds_record(*point, event.record, by_direction)) {
-      ++overlap.same;
-    } else if (overlap.different++ == 0) {
-      overlap.different_id = event.record.id;
-      overlap.generated = event.record.generated_id;
-    }
-  }
-  return overlap;
-}
-
-id_overlap target_collection::compare_batch(const std::vector<import_record>& records, bool by_direction) {
+id_overlap target_collection::compare(const std::vector<import_record>& records, bool by_direction) {
+  if (records.empty()) return {};
   std::map<std::string, const import_record*, std::less<>> by_id;
   for (const auto& record : records) by_id.emplace(record.id, &record);
   std::string body;

@@ -2,7 +2,6 @@
 // The collection that an import writes to: what it is, creating it, and whether the import would replace other points.
 // One thread at a time.
 #include <cstdint>
-#include <deque>
 #include <optional>
 #include <string>
 #include <utility>
@@ -29,6 +28,7 @@ struct collection_facts {
   std::string text_analysis;  ///< JSON
   weighted_fields text_fields;
   bool optional_vector = false;  ///< its points may lack the default vector
+  bool has_ttl = false;
 
   bool has_model() const { return embeds_texts && !hashes_words; }
 };
@@ -39,8 +39,7 @@ struct new_collection {
   std::string metric, embedding_provider, language;
   std::vector<named_vector_layout> named_vectors;  ///< they get the metric too
   weighted_fields text_fields;
-  bool guesses_text_fields = false;  ///< a node that refuses them creates it without
-  bool embeds_missing = false;       ///< the source has vectors, and the node is to embed the texts that lack one
+  bool embeds_missing = false;  ///< the source has vectors, and the node is to embed the texts that lack one
 };
 
 /// The JSON of the `text_analysis` with which to create a collection, or "". `exported` is that of an export, or "".
@@ -53,7 +52,6 @@ struct id_overlap {
   std::size_t different = 0;
   std::size_t losing_fields = 0;               ///< of `same`: the point has payload fields that the record lacks
   std::string different_id;                    ///< the first
-  bool generated = false;                      ///< that id was made from a position
   std::vector<std::size_t> different_records;  ///< indexes into a compared batch
   std::string unchecked;                       ///< why the node did not tell, or ""
 };
@@ -72,9 +70,7 @@ class target_collection {
                                    std::vector<std::string>& notes);
   /// The provider that a new collection of texts gets, if that is a model; else "".
   std::string default_model();
-  id_overlap compare(const std::deque<source_event>& first, bool by_direction);
-  /// The same in one request, for records with generated ids.
-  id_overlap compare_batch(const std::vector<import_record>& records, bool by_direction);
+  id_overlap compare(const std::vector<import_record>& records, bool by_direction);
 
  private:
   /// "" if the node does not tell.

@@ -61,6 +61,7 @@ result<std::vector<document_input>> read_document_inputs(handler_context& c, con
   if (path_id != nullptr) {
     inputs.push_back(read_document_input(body->root(), path_id, payload_bytes_max));
     if (inputs.front().invalid) return *inputs.front().invalid;
+    inputs.front().replaces = c.http().parameter("replace") != "false";
     return inputs;
   }
   decoder d(body->root());

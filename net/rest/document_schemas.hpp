@@ -31,11 +31,12 @@ inline std::vector<route_schema> with_document_routes(std::span<const route_sche
       {"POST /collections/{name}/documents", "{documents: [DocumentPut]}", "{documents: [NewDocument]}", ""},
       {"GET /collections/{name}/documents", "{documents: [Document], next_cursor?: string}", "",
        "limit?: integer, cursor?: string, source?: string, status?: string"},
-      {"PUT /collections/{name}/documents/{id}", "DocumentPut", "NewDocument", ""},
+      {"PUT /collections/{name}/documents/{id}", "DocumentPut", "NewDocument", "replace?: boolean"},
       {"GET /collections/{name}/documents/{id}", "Document", "", "with_text?: boolean, wait_ms?: integer"},
       {"PATCH /collections/{name}/documents/{id}", "Document", "{metadata: object}", ""},
       {"DELETE /collections/{name}/documents/{id}", "{id: string, deleted: boolean}", "", ""},
-      {"PUT /collections/{name}/files/{id}", "DocumentPut", "bytes", "source?: string, metadata?: string"},
+      {"PUT /collections/{name}/files/{id}", "DocumentPut", "bytes",
+       "source?: string, metadata?: string, replace?: boolean"},
       {"POST /files/upload",
        "{success: boolean, filename: string, collection_name: string, chunks_created: integer, "
        "vectors_created: integer, file_size: integer, language: string, processing_time_ms: integer, "

@@ -72,9 +72,11 @@ ops::reply<std::vector<documents::put_outcome>> put_beside(file_context& c, cons
   co_return co_await documents::put_documents(c, collection, inputs);
 }
 
+enum class if_taken : std::uint8_t { replace, refuse, keep_both };
+
 /// The caller has opened the collection, so a request that may not write to it costs the extractor nothing.
 ops::reply<stored_file> store_file(file_context& c, const std::string& collection, const uploaded_file& file,
-                                   file_format format, bool replaces) {
+                                   file_format format, if_taken choice) {
   const std::size_t payload_bytes_max = c.config.limits.payload_bytes_max;
   auto reading = c.db.take_in(c.scope, [&]() -> result<extracted_file> {
     if (const auto valid = file_metadata(file, "", payload_bytes_max); !valid) return valid.error();
@@ -88,11 +90,11 @@ ops::reply<stored_file> store_file(file_context& c, const std::string& collectio
   auto input = co_await std::move(converting);
   if (!input) co_return input.error();
   std::vector<documents::document_input> inputs;
-  input->replaces = replaces;
+  input->replaces = choice == if_taken::replace;
   keep_stored_metadata(file, content->title, *input);
   inputs.push_back(std::move(*input));
   auto done = co_await documents::put_documents(c, collection, inputs);
-  if (done && done->front().error && done->front().error->code == ec::conflict)
+  if (choice == if_taken::keep_both && done && done->front().error && done->front().error->code == ec::conflict)
     done = co_await put_beside(c, collection, file, content->title, inputs);
   if (!done) co_return done.error();
   if (done->front().error) co_return *done->front().error;
@@ -112,7 +114,8 @@ answer put_file(file_context& c) {
   if (const auto reader = co_await c.db.open(c.scope, collection, false); !reader) co_return reader.error();
   const auto format = format_of_file(file.id, false);
   if (!format) co_return format.error();
-  const auto stored = co_await store_file(c, collection, file, *format, true);
+  const auto choice = http.parameter("replace") == "false" ? if_taken::refuse : if_taken::replace;
+  const auto stored = co_await store_file(c, collection, file, *format, choice);
   if (!stored) co_return stored.error();
   std::string out;
   json_writer w(out);
@@ -209,7 +212,7 @@ answer upload_file(file_context& c) {
   if (const auto fits = co_await check_upload_target(c, *form); !fits) co_return fits.error();
   const auto format = format_of_file(form->file.id, true);
   if (!format) co_return upload_refusal(format.error(), c.http());
-  auto stored = co_await store_file(c, form->collection, form->file, *format, false);
+  auto stored = co_await store_file(c, form->collection, form->file, *format, if_taken::keep_both);
   if (!stored) co_return upload_refusal(stored.error(), c.http());
   result<bool> ready = true;
   if (stored->outcome.chunks_to_embed > 0) ready = co_await await_upload(c, form->collection, stored->id);

@@ -48,17 +48,17 @@ function titleOf(text) {
  * @param {PickedFile} picked
  * @returns {Promise<Api.DocumentPut>}
  */
-export async function putFile(api, collection, { path: name, open }) {
+export async function putFile(api, collection, { path: name, open, replace = false }) {
   const id = name.replaceAll("#", "%23");
   const file = await open();
-  if (EXTRACTED.test(name)) return api.send("PUT", path`/collections/${collection}/files/${id}`, { body: file });
+  if (EXTRACTED.test(name)) return api.send("PUT", path`/collections/${collection}/files/${id}`, { query: { replace }, body: file });
   if (file.size > TEXT_BYTES_MAX) throw new Error("A document has at most 16 MiB of text. Split the file.");
   const { text, warnings } = decode(new Uint8Array(await file.arrayBuffer()));
   if (text.includes("\0")) throw new Error(`This is not a text file. The console reads ${FORMATS}.`);
   if (!text.trim()) throw new Error("The file is empty");
   const isMarkdown = MARKDOWN.test(name);
-  const body = { text, syntax: isMarkdown ? "markdown" : "plain", metadata: { file_path: name, title: isMarkdown ? titleOf(text) : undefined } };
+  const body = { text, syntax: isMarkdown ? "markdown" : "plain", metadata_patch: { file_path: name, title: isMarkdown ? (titleOf(text) ?? null) : undefined } };
   /** @type {Api.DocumentPut} */
-  const put = await api.send("PUT", path`/collections/${collection}/documents/${id}`, { body });
+  const put = await api.send("PUT", path`/collections/${collection}/documents/${id}`, { query: { replace }, body });
   return { ...put, warnings };
 }

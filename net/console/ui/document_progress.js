@@ -10,23 +10,24 @@ import { bar, button, card, warning } from "./widgets.js";
 const NOTES_MAX = 100;
 
 /** @param {Uploads["report"]} report */
-function outcome({ stored, unchanged, rejected, cancelled, skipped }) {
+function outcome({ stored, unchanged, existing, rejected, cancelled, skipped }) {
   /** @type {[number, string][]} */
-  const others = [[unchanged, "unchanged"], [rejected.length, "rejected"], [cancelled, "not sent"], [skipped.length, "skipped"]];
+  const others = [[unchanged, "unchanged"], [existing.length, "not replaced"], [rejected.length, "rejected"], [cancelled, "not sent"], [skipped.length, "skipped"]];
   return [`${plural(stored, "file")} stored`, ...others.filter(([number]) => number > 0).map(([number, word]) => `${count(number)} ${word}`)].join(", ");
 }
 
 /** @param {Uploads["report"]} report */
-function notes({ rejected, warnings, skipped }) {
+function notes({ existing, rejected, warnings, skipped }) {
   // The node's refusal of a file begins with its name, which the note shows already.
   /** @type {(name: string, message: string, tone: string) => HTMLElement} */
   const note = (name, message, tone) => h("li", { class: tone }, h("strong", {}, name), " ", h("span", {}, message.replace(`'${name}': `, "")));
   const shown = [
     ...rejected.slice(0, NOTES_MAX).map(({ file, message }) => note(file.path, message, "bad")),
+    ...existing.slice(0, NOTES_MAX).map((file) => note(file.path, "A document with this path has other content", "warn")),
     ...warnings.slice(0, NOTES_MAX).map(({ file, message }) => note(file.path, message, "warn")),
     ...skipped.slice(0, NOTES_MAX).map((name) => note(name, "Skipped: not a document format", "")),
   ].slice(0, NOTES_MAX);
-  const more = rejected.length + warnings.length + skipped.length - shown.length;
+  const more = rejected.length + existing.length + warnings.length + skipped.length - shown.length;
   return [...shown, more > 0 && h("li", { class: "muted" }, `And ${count(more)} more`)];
 }
 
@@ -38,14 +39,16 @@ export function uploadProgress(uploads, signal) {
   // The buttons are not drawn again, or a click would be lost between two files.
   const stop = button("Stop", () => uploads.stop());
   const retry = button("Retry rejected files", () => uploads.add(uploads.report.rejected.map(({ file }) => file)));
+  const replace = button("Replace documents", () => uploads.replaceExisting());
   const status = h("p", { role: "status" });
   const gauge = h("div", { class: "stack" });
   const list = h("ul", { class: "notes", tabindex: 0, "aria-label": "Notes on files" });
-  const element = card("Upload", h("div", { class: "progress" }, status, gauge, list), [stop, retry]);
+  const element = card("Upload", h("div", { class: "progress" }, status, gauge, list), [stop, replace, retry]);
   const show = () => {
     const { report, isBusy, waitReason } = uploads;
     element.hidden = report.total + report.skipped.length === 0;
     stop.hidden = !isBusy;
+    replace.hidden = isBusy || report.existing.length === 0;
     retry.hidden = isBusy || report.rejected.length === 0;
     fill(status, isBusy ? `${count(report.done)} of ${plural(report.total, "file")} sent. Keep this browser tab open.` : outcome(report));
     fill(gauge, isBusy && bar("Upload", report.done / report.total, "progressbar"), waitReason && warning(waitReason));

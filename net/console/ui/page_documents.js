@@ -139,12 +139,12 @@ export function documentsPage(context, collection) {
     if (files.length === 0) toast("There are no files to upload");
     else uploads.add(files);
   };
-  const hint = `${FORMATS}. A file replaces the document with the same path.`;
+  const hint = `${FORMATS}. A file's path is its document's ID.`;
   return [
     who.may("W", "insert_text") && dropZone(signal, hint, (picked) => attempt(() => upload(picked))),
     uploadProgress(uploads, signal),
     backlog.element,
-    who.may("R", "search_semantic") && askForm(collection),
+    who.may("R", "search") && who.may("R", "search_semantic") && askForm(collection),
     list.element,
   ];
 }

@@ -68,8 +68,6 @@ function searchControls({ api, who, query }, collection, hasTexts) {
   const allModes = [["text", "Text", "search_semantic"], ["vector", "Vector", "search"], ["like", "Similar", "search"], ["hybrid", "Hybrid", "search_hybrid"]];
   const modes = allModes.filter(([one, , name]) => who.may("R", name) && (one === "text" || spaces.length > 0));
   const hasModel = collection.vector_source === "model";
-  // A key that has only the function of a text or hybrid search is limited to their compatibility routes.
-  const mayQuery = who.may("R", "search");
   const firstMode = modes.find(([one]) => hasTexts || one !== "text")?.[0] ?? "text";
   let mode = query.has("like") ? "like" : firstMode;
   const hasText = () => mode === "text" || mode === "hybrid";
@@ -95,7 +93,7 @@ function searchControls({ api, who, query }, collection, hasTexts) {
   /** @type {[HTMLElement, () => boolean][]} */
   const conditional = [
     [field("Query text", text), hasText],
-    [field("Match by", matchBy), () => mode === "text" && hasModel && mayQuery],
+    [field("Match by", matchBy), () => mode === "text" && hasModel],
     [field("Point ID", like), () => mode === "like"],
     [field("Compare with", using), () => mode !== "text" && spaces.length > 1],
     [field("Query vector", vector), () => mode === "vector" || mode === "hybrid"],
@@ -107,16 +105,16 @@ function searchControls({ api, who, query }, collection, hasTexts) {
     for (const [element, isShown] of conditional) element.hidden = !isShown();
     like.disabled = mode !== "like";
     text.required = mode === "text";
-    vector.required = mode === "vector" || (mode === "hybrid" && !hasModel && mayQuery);
+    vector.required = mode === "vector" || (mode === "hybrid" && !hasModel);
     const example = EXAMPLES[spaces.find((space) => space.name === using.value)?.type ?? "dense"];
     vector.placeholder = vector.required ? example : `Optional: ${example}`;
     explain.disabled = hasText() || using.value !== "" || !who.may("R", "explain_search");
     explainBox.title = explain.disabled ? "Only a search of the default vector can be explained" : "";
     rerank.disabled = !hasText();
     // A fusing query bounds its vector search, and still finds points by their words.
-    const fuses = mayQuery && (mode === "hybrid" || (mode === "text" && hasModel && matchBy.value === ""));
+    const fuses = mode === "hybrid" || (mode === "text" && hasModel && matchBy.value === "");
     /** @type {HTMLElement} */ (thresholdField.firstChild).textContent = fuses ? "Min. vector score" : "Min. score";
-    groupBy.disabled = diversity.disabled = explains() || !mayQuery;
+    groupBy.disabled = diversity.disabled = explains();
   }
   explain.addEventListener("change", showMode);
   using.addEventListener("change", showMode);
@@ -141,10 +139,6 @@ function searchControls({ api, who, query }, collection, hasTexts) {
     const terms = mode === "hybrid" ? parseField("The sparse query", sparse.value) : undefined;
     const words = hasText() ? { text: text.value || undefined, rerank: rerank.checked || undefined } : {};
     const body = { ...words, ...dense, sparse_using: terms === undefined ? undefined : sparseUsing.value, ...options };
-    if (!mayQuery) {
-      const route = mode === "text" ? "search/text" : "hybrid_search";
-      return [`${base}/${route}`, { ...body, query_sparse: terms, params: accuracy, include_vectors: false, compact: true }];
-    }
     const ranking = mode === "hybrid" ? "hybrid" : mode === "text" ? matchBy.value || undefined : undefined;
     const choice = { group_by: groupBy.value.trim() || undefined, diversity: optionalNumber(diversity) };
     return [`${base}/query`, { ...body, sparse: terms, mode: ranking, ...choice, ...accuracy }];

@@ -74,7 +74,7 @@ export async function probeAccess(who, api, operatorApi) {
 const COLLECTION_TABS = [
   { name: "points", title: "Points", functions: ["list_vectors"], render: pointsPage },
   { name: "documents", title: "Documents", functions: ["list_vectors"], render: documentsPage },
-  { name: "search", title: "Search", functions: ["search", "search_semantic", "search_hybrid"], render: searchPage },
+  { name: "search", title: "Search", functions: ["search"], render: searchPage },
   { name: "plot", title: "Plot", functions: ["list_vectors"], render: plotPage },
   { name: "settings", title: "Settings", functions: ["get_collection_info"], render: settingsPage },
 ];

@@ -7,6 +7,7 @@ import { button } from "./widgets.js";
  * @typedef {object} PickedFile
  * @property {string} path from the folder that was picked, or else the file's name
  * @property {() => Promise<File>} open
+ * @property {boolean} [replace] the user has agreed that it replaces a document with other content
  */
 
 /** @param {string} name */

@@ -43,9 +43,11 @@ class Report {
   rejected = [];
   /** @type {{file: PickedFile, message: string}[]} */
   warnings = [];
+  /** @type {PickedFile[]} files whose paths belong to documents with other content */
+  existing = [];
 
   get done() {
-    return this.stored + this.unchanged + this.cancelled + this.rejected.length;
+    return this.stored + this.unchanged + this.cancelled + this.rejected.length + this.existing.length;
   }
 }
 
@@ -97,6 +99,12 @@ export class Uploads extends EventTarget {
     this.#advance();
   }
 
+  /** Sends the files again that were held back, to replace their documents. The rest of the report stays. */
+  replaceExisting() {
+    this.#waiting.push(...this.report.existing.splice(0).map((file) => ({ ...file, replace: true })));
+    this.#advance();
+  }
+
   /** Requests that were sent still finish. */
   stop() {
     this.report.cancelled += this.#waiting.splice(0).length;
@@ -133,6 +141,10 @@ export class Uploads extends EventTarget {
         for (const message of put.warnings ?? []) report.warnings.push({ file, message });
         return;
       } catch (error) {
+        if (error instanceof ApiError && error.code === "CONFLICT" && !file.replace) {
+          report.existing.push(file);
+          return;
+        }
         const reason = error instanceof ApiError && WAITS[error.code];
         if (!reason) {
           report.rejected.push({ file, message: error instanceof Error ? error.message : String(error) });

@@ -117,7 +117,7 @@ export async function withoutModel(ui) {
   await ui.submit("Create");
   await ui.follow("Add files");
 
-  await page.route("**/documents/haus.txt", (route) => route.abort(), { times: 1 });
+  await page.route("**/documents/haus.txt?*", (route) => route.abort(), { times: 1 });
   const utf16 = Buffer.from("\ufeffDie alten Häuser am Fluss", "utf16le");
   await pick(ui, "Choose files", [textFile("haus.txt", utf16), textFile("run.py", "# Kommentar\nprint(1)"), textFile("a.bin", "\0\x01")]);
   await ui.showsText(/1 file stored, 2 rejected a.bin This is not a text file.* haus.txt The node did not respond/);
@@ -126,6 +126,17 @@ export async function withoutModel(ui) {
   await ui.showsColumn("Document", ["haus.txt", "run.py"]);
   await pick(ui, "Choose files", [textFile("haus.txt", utf16)]);
   await ui.showsText(/0 files stored, 1 unchanged/);
+
+  const script = `${ui.url}/collections/zeitung/documents/run.py`;
+  const stored = async () => (await fetch(script)).json();
+  await fetch(script, { method: "PATCH", headers: { "Content-Type": "application/json" }, body: '{"metadata": {"readers": ["ann"]}}' });
+  await pick(ui, "Choose files", [textFile("run.py", "print(2)")]);
+  await ui.showsText(/0 files stored, 1 not replaced run.py A document with this path has other content/);
+  assert.equal((await stored()).text, "# Kommentar\nprint(1)");
+  await ui.click("Replace documents");
+  await ui.showsText(/1 file stored/);
+  const { text, metadata } = await stored();
+  assert.deepEqual([text, metadata.readers], ["print(2)", ["ann"]]);
 
   await pick(ui, "Choose files", [textFile("seite.html", "<p>Haus</p>")]);
   await ui.showsText(/1 rejected seite.html This node has no extractor.*waggle-extract --listen/);

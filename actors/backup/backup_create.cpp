@@ -38,7 +38,7 @@ result<std::shared_ptr<selection>> select(result<tenant_view> view, const std::o
   };
   if (wanted)
     for (const auto& name : *wanted)
-      if (!has(name)) return failure(ec::collection_not_found, "Collection '" + name + "' not found");
+      if (!has(name)) return failure::no_collection(name);
   if (out->what.empty()) return failure(ec::validation_error, "No collections to backup");
   return out;
 }

@@ -78,7 +78,6 @@ result<void> may_use(const call_context& scope, const collection_record& one) {
   return may;
 }
 
-failure not_found(const std::string& name) { return failure(ec::collection_not_found, "Collection '" + name + "' not found"); }
 
 /// False if a file has turned out damaged since the reader was handed out. Later damage shows in the scope.
 bool begin_segment_reads(call_context& scope, const collection_reader& reader) {
@@ -155,14 +154,14 @@ database::reply<Reply> database::ask_tenant(call_context& scope, Request request
 database::reply<std::string> database::admit(call_context& scope, std::string name) {
   name = scope.bare_name(name);
   scope.names_collection(name);
-  if (name == graph_collection_name) co_return not_found(name);
+  if (name == graph_collection_name) co_return failure::no_collection(name);
   if (!scope.is_limited()) co_return name;
   open_collection message{scope.who(), name, false};
   auto found = co_await ask_tenant<std::shared_ptr<const collection_reader>>(scope, std::move(message));
   const auto real = found ? (*found)->record().config.name : name;
   if (auto may = found ? may_use(scope, (*found)->record()) : scope.may_use(name); !may) {
     if (may.error().code != ec::collection_not_found) co_return may.error();
-    co_return not_found(name);
+    co_return failure::no_collection(name);
   }
   co_return real;
 }
@@ -176,7 +175,7 @@ database::reply<std::shared_ptr<const collection_reader>> database::open_for(cal
   } else {
     name = scope.bare_name(name);
     scope.names_collection(name);
-    if (name == graph_collection_name) co_return not_found(name);
+    if (name == graph_collection_name) co_return failure::no_collection(name);
   }
   open_collection message{scope.who(), name, views, scope.deadline_us()};
   using opened = std::shared_ptr<const collection_reader>;

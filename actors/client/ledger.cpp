@@ -2,7 +2,6 @@
 
 #include "actors/client/refusal.hpp"
 #include "actors/client/spread_access.hpp"
-#include "actors/protocol/no_leader.hpp"
 #include "actors/protocol/services.hpp"
 #include "actors/runtime/ask.hpp"
 #include "base/limits.hpp"
@@ -53,7 +52,7 @@ boost::asio::awaitable<result<write_outcome>> ledger::offer_in(const group_set::
     const bool was_led = group.status->leader != 0;
     auto done = co_await ask<write_outcome>(node_.rt, group.actor, std::move(message), deadline_ms);
     // It reached a leader that had just handed over, and is in no log.
-    const bool misdirected = !done && was_led && node_.peers && done.error().message == no_leader_message;
+    const bool misdirected = !done && was_led && node_.peers && done.error().reason == failure_reason::no_leader;
     if (misdirected && time_.steady_us() < redirect_until_us) {
       co_await sleep_for(std::chrono::milliseconds(10));
       continue;

@@ -39,7 +39,7 @@ std::string_view name_of(quota_type type) {
 }
 
 failure refusal_of(const write_outcome& outcome) {
-  return outcome.quota ? refusal_of(*outcome.quota) : failure(outcome.code, outcome.message);
+  return outcome.quota ? refusal_of(*outcome.quota) : failure(outcome.code, outcome.reason, outcome.message);
 }
 
 failure refusal_of(const quota_refusal& q) {

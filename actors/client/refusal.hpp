@@ -15,11 +15,10 @@ failure refusal_of(const write_outcome& outcome);
 
 /// Nothing was written, because a cutover has given new versions to the points that the write selected (ADR 0073).
 inline failure stale_selection() {
-  failure f(ec::not_ready, "The collection's points have moved to new shards; repeat the request");
+  failure f(ec::not_ready, failure_reason::stale_selection);
   f.retry_after_seconds = 1;
   return f;
 }
-inline bool is_stale_selection(const failure& f) { return f.code == ec::not_ready && f.message == stale_selection().message; }
 
 struct growth {
   std::uint64_t collections = 0, points = 0, bytes = 0;

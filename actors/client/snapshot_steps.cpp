@@ -57,7 +57,7 @@ database::reply<write_outcome> database::submit_when_free(call_context& scope, s
     auto attempt = std::make_shared<write_command>(*command);
     auto done = co_await send_write(scope, name, std::move(attempt));
     if (!done) co_return done;
-    const bool busy = done->message == snapshot_task_running;
+    const bool busy = done->reason == failure_reason::snapshot_task_running;
     if (staged && (busy || (done->code == ec::ok && staged->what == filter_write_op::action::commit))) {
       const auto finished = co_await finish_snapshot_task(scope, name, 0);
       if (!finished) co_return finished.error();
@@ -94,12 +94,12 @@ database::reply<write_outcome> database::submit_snapshot(call_context& scope, st
       auto advance = [&plan] { return plan.advance(); };
       planned = co_await run_blocking(rt_, advance);
     }
-    if (!planned && planned.error().message == snapshot_task_running) continue;
+    if (!planned && planned.error().reason == failure_reason::snapshot_task_running) continue;
     if (!planned) co_return planned.error();
     auto attempt = std::make_shared<write_command>(*command);
     if (plan.task()) attempt->ops[static_cast<std::size_t>(asked - command->ops.begin())] = *plan.task();
     auto done = co_await send_write(scope, name, std::move(attempt));
-    if (done && done->message == snapshot_task_running) continue;
+    if (done && done->reason == failure_reason::snapshot_task_running) continue;
     if (!done || done->code != ec::ok || !done->collection || !done->collection->task) co_return done;
     // A snapshot is durable from its first entry on, so its request need not see the copying end.
     const int spare_ms = restore ? 0 : scope.deadline_ms() / 2;
@@ -120,7 +120,7 @@ database::reply<std::shared_ptr<const collection_reader>> database::open_restore
     if (scope.deadline_ms() <= 2 * pause.count() || rt_.stopping()) break;
     co_await sleep_for(pause);
   }
-  failure why(ec::not_ready, std::string(snapshot_task_running));
+  failure why(ec::not_ready, failure_reason::snapshot_task_running);
   why.retry_after_seconds = 1;
   co_return why;
 }

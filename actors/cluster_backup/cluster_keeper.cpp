@@ -189,7 +189,7 @@ cluster_keeper::reply<cluster_keeper::found> cluster_keeper::find(std::string ba
   for (const auto node : nodes()) {
     const cluster_file file{backup, cluster_file_kind::manifest};
     const auto first = co_await calls_.read(node, file, 0);
-    if (!first && portable_file::is_wrong_key(first.error())) damaged = first.error();
+    if (!first && first.error().reason == failure_reason::wrong_backup_key) damaged = first.error();
     if (!first && first.error().code == ec::backup_corrupt) damaged = damaged_file(file.name());
     if (!first) continue;
     const auto text = co_await calls_.read_all(node, file, nullptr);

@@ -129,7 +129,8 @@ reply<graph_version_ptr> graph_session::committed() {
   if (auto known = graph_->committed()) co_return known;
   while (true) {
     auto loaded = co_await load(loading, account->now.graph);
-    if (loaded || loaded.error().message != snapshot_task_running || call_->scope.deadline_ms() == 0) co_return loaded;
+    if (loaded || loaded.error().reason != failure_reason::snapshot_task_running || call_->scope.deadline_ms() == 0)
+      co_return loaded;
     co_await sleep_for(std::chrono::milliseconds(20));
   }
 }
@@ -215,7 +216,7 @@ reply<std::string> graph_session::commit(graph_commit what, writer_lock::permit 
   if (code == ec::collection_not_found) co_return failure(ec::transaction_conflict);
   if (!outcome) co_return outcome.error();
   note_graph_quotas(call_->scope, what, *outcome);
-  if ((code == ec::not_ready && outcome->message == stale_graph_commit) || (outcome->quota && outcome->quota->leased))
+  if (outcome->reason == failure_reason::stale_graph_commit || (outcome->quota && outcome->quota->leased))
     co_return failure(ec::transaction_conflict);
   if (code != ec::ok) co_return refusal_of(*outcome);
   if (outcome->repeated) co_return repeated_response(std::move(*outcome));

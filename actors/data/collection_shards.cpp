@@ -284,7 +284,7 @@ void collection_shards::changed(std::shared_ptr<const collection_record> record,
     if (shard && !gone) self_->anon_send(*shard, catalog_changed{change});
   }
   if (change->dropped) {
-    const failure why(ec::collection_not_found, "Collection '" + record_->config.name + "' not found");
+    const auto why = failure::no_collection(record_->config.name);
     settle(residency::dropped, &why);
   } else if (gone) {
     actors_.clear();

@@ -171,10 +171,7 @@ class collection_state final : public collection_actor::base, public tenanted {
     const bool growing = grows(command->ops);
     const bool restores = begins_restore(command->ops);
     if (restores && proposer_.is_encoding()) {  // it would overtake those writes, and apply would refuse them; its proposer retries
-      write_outcome busy;
-      busy.code = ec::not_ready;
-      busy.message = snapshot_task_running;
-      promise.deliver(write_reply(std::move(busy)));
+      promise.deliver(write_reply(refused_entry(ec::not_ready, failure_reason::snapshot_task_running)));
       return;
     }
     restores_proposed_ += restores;

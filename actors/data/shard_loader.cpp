@@ -182,7 +182,7 @@ class shard_load {
     snapshot_ = kv_.snapshot(config_.key.owner);
     if (auto whole = check_not_restoring(kv_, snapshot_.get(), keys_, config_.key.collection); !whole) return whole;
     const auto tier = read_tier(write_overlay(kv_, snapshot_.get()), config_.key.owner, config_.key.collection);
-    if (!tier || tier->object) return tier ? failure(ec::not_ready, std::string(collection_offloaded)) : tier.error();
+    if (!tier || tier->object) return tier ? failure(ec::not_ready, failure_reason::collection_offloaded) : tier.error();
     auto stored = read_stored_shard(kv_, keys_, config_.key, snapshot_.get());
     if (!stored) return stored.error();
     stored_ = std::move(*stored);

@@ -188,7 +188,7 @@ class shard_state final : public shard_actor::base, public tenanted {
       return take_rows();
     }
     // A staged write ends soon, and its next step must not wait for this shard.
-    if (why.message == snapshot_task_running && (!record_->restoring() || record_->writing()) && !unloading_) {
+    if (why.reason == failure_reason::snapshot_task_running && (!record_->restoring() || record_->writing()) && !unloading_) {
       coming_.acknowledge_all();
       load_due_ = true;
       return delayed_send(this, std::chrono::milliseconds(5), look_for_builds{});

@@ -88,7 +88,8 @@ result<void> account_scopes::check_binding(const std::optional<tenant_id>& prese
   if (present && present != wanted)
     return failure(ec::conflict, "The account belongs to tenant " + to_string(*present) + "; create a new one instead");
   if (wanted && !book_.policy().may_bind_tenants)
-    return failure(ec::forbidden, "Tenants' keys are issued by HiveHub; create one there, and remove this account");
+    return failure(ec::forbidden, "Tenants' keys are issued by HiveHub; create one there, and remove this account",
+                   R"({"reason":"keys_issued_by_hub"})");
   return {};
 }
 

@@ -11,9 +11,7 @@ failure retryable(const collection_record& of, failure why) {
     why.code = ec::not_ready;
     why.message = "The collection is offloaded, and cannot be read; retry. The node's log has the cause";
   }
-  if (constexpr std::string_view unnamed = "The collection ";
-      why.code == ec::not_ready && why.message.starts_with(unnamed))
-    why.message = "Collection '" + of.config.name + "' " + why.message.substr(unnamed.size());
+  if (why.code == ec::not_ready) why.message.insert(0, "Collection '" + of.config.name + "': ");
   if (why.code == ec::not_ready && why.retry_after_seconds == 0) why.retry_after_seconds = 1;
   return why;
 }
@@ -112,7 +110,7 @@ offload_reply<bool> offload_service::offload_tenant(tenant_id owner, wait_time p
   const auto running = offloads_.start(owner, 0);
   const auto outcome = co_await running->wait(patience);
   // The group's new leader has abandoned the upload. It gets the next call, and begins again.
-  if (outcome && !*outcome && outcome->error().message == collection_offloaded) co_return false;
+  if (outcome && !*outcome && outcome->error().reason == failure_reason::collection_offloaded) co_return false;
   if (outcome && !*outcome) co_return outcome->error();
   co_return outcome.has_value();
 }

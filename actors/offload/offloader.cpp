@@ -168,7 +168,7 @@ offload_reply<void> offloader::offload(tenant_context who, const collection_tier
   // It is refused if the commit has happened after all.
   if (!done) static_cast<void>(co_await with_.enter(owner, offload_op::step::abandon, id));
   // Whatever has failed, the new leader's abandoning it may be the cause.
-  if (!done && !with_.leads(owner)) done = failure(ec::conflict, std::string(collection_offloaded));
+  if (!done && !with_.leads(owner)) done = failure(ec::conflict, failure_reason::collection_offloaded);
   co_return done;
 }
 

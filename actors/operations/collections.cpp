@@ -127,14 +127,18 @@ reply<void> change_aliases(context& c, change_aliases_op& op, const std::vector<
     const auto found = co_await c.db.open_catalog(c.scope, name);
     if (!found && found.error().code == ec::collection_not_found) continue;
     if (!found) co_return found.error();
-    auto command = command_of(c, std::move(op));
+    auto command = command_of(c, op);
     const auto done = co_await c.db.write(c.scope, name, std::move(command));
-    if (!done) co_return done.error();
-    co_return result<void>();
+    if (done) co_return result<void>();
+    // Only the message of apply's refusal says which is missing.
+    for (const auto& change : op.changes)
+      if (done.error().code == ec::collection_not_found && !change.collection.empty())
+        if (const auto target = co_await c.db.open_catalog(c.scope, change.collection); !target)
+          co_return target.error();
+    co_return done.error();
   }
   // Nothing that is named is there.
-  if (!only_deletes)
-    co_return failure(ec::collection_not_found, "Collection '" + op.changes.front().collection + "' not found");
+  if (!only_deletes) co_return failure::no_collection(op.changes.front().collection);
   co_return result<void>();
 }
 

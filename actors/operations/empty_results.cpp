@@ -9,8 +9,6 @@
 namespace waggle::ops {
 namespace {
 
-constexpr std::string_view text_fields_member = "text_analysis.fields";
-
 bool searches_only_words(const query_step& step) {
   return step.what == query_step::kind::text ||
          (step.fuses() && std::ranges::all_of(step.prefetch, searches_only_words));
@@ -59,12 +57,10 @@ result<void> check_texts_exist(shard_view::views shards, const query_step& root,
   const auto remedy = present.empty() ? std::string("search by vector, or write texts")
                                       : "its points have strings in " + backquoted_keys(present) +
                                             ": reindex it with the fields to search";
-  return failure::validation(text_fields_member, "no point has a text in " + backquoted_keys(searched) +
-                                                     ", where this collection searches for words; " + remedy);
-}
-
-bool is_lack_of_texts(const failure& why) {
-  return why.code == ec::validation_error && why.message.starts_with(text_fields_member);
+  return failure::validation(
+      "text_analysis.fields",
+      "no point has a text in " + backquoted_keys(searched) + ", where this collection searches for words; " + remedy,
+      failure_reason::no_texts);
 }
 
 result<void> check_orderable(shard_view::views shards, const ordering& order, const filter& accept,

@@ -7,8 +7,6 @@ namespace waggle::ops {
 
 /// Fails if `root` searches only by words, and the collection has points but no text in its text fields.
 result<void> check_texts_exist(shard_view::views shards, const query_step& root, const text_analysis& analysis);
-/// Whether that check has failed so.
-bool is_lack_of_texts(const failure& why);
 
 /// Fails if matching points have values at the key, but none is a number or a time.
 result<void> check_orderable(shard_view::views shards, const ordering& order, const filter& accept,

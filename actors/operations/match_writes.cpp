@@ -227,7 +227,8 @@ reply<match_queue> select_matches(write_run& run, const match_queue::row_check& 
     match_queue matches(run.reader->views(), *run.request.target.matching, added_bytes);
     const auto filled = co_await fill_matches(run.c, matches, check);
     if (filled) co_return std::move(matches);
-    if (!segment_reads::is_refusal(filled.error()) || selections == selections_max) co_return filled.error();
+    if (filled.error().reason != failure_reason::segment_under_repair || selections == selections_max)
+      co_return filled.error();
     run.c.scope.segments().clear();
     if (const auto repaired = co_await run.reopen(); !repaired) co_return repaired.error();
     if (run.reader->record().id != collection) co_return filled.error();
@@ -253,7 +254,8 @@ reply<void> write_matches(write_run& run) {
     if (!matches) co_return matches.error();
     if (dry_run) co_return co_await check_all_matches(write, *matches);
     const auto done = co_await commit_matches(write, *matches);
-    if (!done && (!is_stale_selection(done.error()) || selections == selections_max)) co_return done;
+    if (!done && (done.error().reason != failure_reason::stale_selection || selections == selections_max))
+      co_return done;
     run.out.matched += write.matched;
     run.out.done += write.changed;
     // A point that somebody has changed meanwhile may still match.

@@ -100,7 +100,7 @@ class left_out {
 class textless_searches {
  public:
   bool take(const failure& why) {
-    if (!is_lack_of_texts(why)) return false;
+    if (why.reason != failure_reason::no_texts) return false;
     if (count_++ == 0) first_ = why;
     return true;
   }

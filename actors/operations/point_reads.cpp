@@ -77,7 +77,8 @@ reply<point_page> list_points(context& c, const collection_reader& reader, const
   if (accept) co_return co_await c.db.compute(c.scope, read);
   while (true) {
     auto page = co_await c.db.read_disk(c.scope, read);
-    if (page || page.error().message != snapshot_task_running || c.scope.deadline_ms() == 0) co_return page;
+    if (page || page.error().reason != failure_reason::snapshot_task_running || c.scope.deadline_ms() == 0)
+      co_return page;
     // A restore or a large write has begun under the scan. Opening the collection waits for its end.
     const auto waited = co_await c.db.open(c.scope, reader.record().config.name, false);
     if (!waited) co_return waited.error();

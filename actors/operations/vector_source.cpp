@@ -44,7 +44,8 @@ reply<vector_origin> find_vector_source(context& c, const collection_reader& rea
   while (true) {
     auto reading = c.db.read_disk(c.scope, [&reader] { return source_of_first_points(reader); });
     const auto found = co_await std::move(reading);
-    if (found || found.error().message != snapshot_task_running || c.scope.deadline_ms() == 0) co_return found;
+    if (found || found.error().reason != failure_reason::snapshot_task_running || c.scope.deadline_ms() == 0)
+      co_return found;
     // Opening the collection waits for the end of a restore or a large write.
     const auto waited = co_await c.db.open(c.scope, reader.record().config.name, false);
     if (!waited) co_return waited.error();

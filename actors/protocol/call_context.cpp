@@ -33,7 +33,7 @@ result<void> call_context::may_use(const std::string& bare_name) const {
     if (scope.collection == bare_name && bare_name != graph_collection_name)
       return check_rights(scope.may, access_.permission_class, access_.function,
                           access_.read_write_manages_collections);
-  return failure(ec::collection_not_found, "Collection '" + bare_name + "' not found");
+  return failure::no_collection(bare_name);
 }
 
 }  // namespace waggle

@@ -70,8 +70,6 @@ class embedder {
 };
 
 /// Sending the same texts again would not help.
-inline bool is_provider_rejection(const failure& why) {
-  return why.code == ec::validation_error && why.details.starts_with(R"({"provider":)");
-}
+inline bool is_provider_rejection(const failure& why) { return why.reason == failure_reason::provider_rejection; }
 
 }  // namespace waggle

@@ -2,7 +2,6 @@
 // What a writer is told when the group can't write. Pure; any thread.
 #include <string>
 
-#include "actors/protocol/no_leader.hpp"
 #include "base/error.hpp"
 
 namespace waggle {
@@ -10,7 +9,7 @@ namespace waggle {
 /// Nothing was written.
 inline failure refused_write(const failure& why) {
   if (why.code == ec::storage_full) return failure(ec::storage_full);
-  failure f = why.code == ec::no_quorum ? failure(ec::no_quorum, no_leader_message) : failure(ec::not_ready, "The node cannot accept writes at present; retry");
+  failure f = why.code == ec::no_quorum ? failure(ec::no_quorum, failure_reason::no_leader) : failure(ec::not_ready, "The node cannot accept writes at present; retry");
   f.retry_after_seconds = 1;
   return f;
 }
@@ -18,6 +17,7 @@ inline failure refused_write(const failure& why) {
 /// It was on its way.
 inline failure unconfirmed_write(const failure& why) {
   failure f = refused_write(why);
+  f.reason = failure_reason::none;
   if (f.code != ec::storage_full)
     f.message = "The write could not be confirmed; it may have happened. Repeat it with the same request id";
   return f;

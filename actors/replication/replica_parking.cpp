@@ -7,7 +7,7 @@ namespace waggle {
 /// Those whose lock has ended are queued before its owner hears of that, and so go before its next write.
 void replica::park_refused(const applied_batch& batch, std::vector<committed_entry>& entries) {
   for (std::size_t i = 0; i < batch.outcomes.size(); ++i) {
-    if (batch.outcomes[i].code != ec::not_ready || batch.outcomes[i].message != staged_write_running) continue;
+    if (batch.outcomes[i].reason != failure_reason::staged_write_running) continue;
     auto node = in_log_.extract(entries[i].index.value);
     if (node.empty()) continue;
     // Its writer may be on another node, which waits to hear that the entry is committed.

@@ -154,7 +154,7 @@ shard_host::reply<shard_reply> shard_host::write(shard_call& call, call_context&
   command->embedded = std::move(entry->embedded);
   auto done = co_await with_.db.submit(scope, to_string(call.shard), std::move(command));
   if (!done) co_return done.error();
-  if (done->code == ec::not_ready) co_return failure(ec::not_ready, done->message);  // it is fenced; the caller retries
+  if (done->code == ec::not_ready) co_return failure(ec::not_ready, done->reason, done->message);  // it is fenced; the caller retries
   shard_reply out;
   out.outcome = std::move(*done);
   out.outcome.collection.reset();

@@ -78,7 +78,7 @@ result<std::vector<shard_ops>> snapshot_copy::next(const collection_store& sourc
   for (std::uint32_t s = 0; s < old_shards_; ++s) {
     const auto task = source.get(keys_.range(collection_, shard_id(s), 'B').first);
     if (!task) return task.error();
-    if (*task) return failure(ec::conflict, std::string(snapshot_task_running));
+    if (*task) return failure(ec::conflict, failure_reason::snapshot_task_running);
   }
   current_ = progress{*missing, std::vector<holding>(new_shards_)};
   return read_page(source);

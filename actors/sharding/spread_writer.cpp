@@ -138,8 +138,7 @@ bool has_old_versions(const sharded_write& split, const spread_state& state) {
   return false;
 }
 
-failure retry_soon(std::string_view why) {
-  failure f(ec::not_ready, std::string(why));
+failure retry_soon(failure f) {
   f.retry_after_seconds = 1;
   return f;
 }
@@ -191,7 +190,7 @@ spread_writer::reply<spread_writer::at_home> spread_writer::look(const collectio
       }
     }
     if (!state) return state.error();
-    if (!*state || (*state)->now != spread_state::phase::serving) return failure(ec::collection_not_found, "Collection '" + of.config.name + "' not found");
+    if (!*state || (*state)->now != spread_state::phase::serving) return failure::no_collection(of.config.name);
     const auto account = load_account(store, of.owner);
     if (!account) return account.error();
     at_home found{std::move(**state), account->value_or(tenant_record{}), {}, std::move(resharded)};
@@ -339,11 +338,11 @@ spread_writer::reply<write_outcome> spread_writer::write(call_context& scope, co
     const std::chrono::milliseconds patience(scope.deadline_ms() / 2);
     auto waiting = restores ? snapshot_gate_.enter_alone(opened, patience) : snapshot_gate_.enter(opened, patience);
     snapshot_turn = co_await std::move(waiting);
-    if (!snapshot_turn) co_return retry_soon(snapshot_task_running);
+    if (!snapshot_turn) co_return retry_soon({ec::not_ready, failure_reason::snapshot_task_running});
   }
   auto entered = gate_.try_enter(opened);
   if (!entered) entered = co_await gate_.enter(opened, std::chrono::milliseconds(scope.deadline_ms()));
-  if (!entered) co_return retry_soon("The collection's points are moving to new shards; repeat the request");
+  if (!entered) co_return retry_soon({ec::not_ready, "The collection's points are moving to new shards; repeat the request"});
   log_entry entry;
   entry.owner = opened.owner;
   entry.request = request_id_of(opened.owner, command->request_key);

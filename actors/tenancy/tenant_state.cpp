@@ -60,10 +60,6 @@ result<std::vector<collection_record>> load_catalog(const kv_store& kv, const st
   return list;
 }
 
-failure no_collection(const std::string& name) {
-  return failure(ec::collection_not_found, "Collection '" + name + "' not found");
-}
-
 class tenant_state final : public tenant_actor::base,
                            public tenanted,
                            public answers_now<std::shared_ptr<const collection_reader>, open_collection>,
@@ -345,9 +341,9 @@ class tenant_state final : public tenant_actor::base,
         [promise, name = m.name](write_outcome& outcome) mutable {
           // These say nothing about the request.
           if (outcome.code == ec::not_ready || outcome.code == ec::tenant_unavailable || outcome.code == ec::rate_limit_exceeded)
-            return static_cast<void>(promise.deliver(result<write_outcome>(failure(outcome.code, outcome.message))));
+            return static_cast<void>(promise.deliver(result<write_outcome>(failure(outcome.code, outcome.reason, outcome.message))));
           promise.deliver(outcome.code == ec::ok ? result<write_outcome>(std::move(outcome))
-                                                 : result<write_outcome>(no_collection(name)));
+                                                 : result<write_outcome>(failure::no_collection(name)));
         },
         [promise](const failure& why) mutable { promise.deliver(result<write_outcome>(why)); });
   }
@@ -387,7 +383,7 @@ class tenant_state final : public tenant_actor::base,
   void pass_on(const std::string& name, Request request, Promise promise) {
     const auto it = find(name);
     if (it == by_name_.end()) {
-      promise.deliver(result<Reply>(no_collection(name)));
+      promise.deliver(result<Reply>(failure::no_collection(name)));
       return;
     }
     auto& e = it->second;

@@ -30,9 +30,10 @@ failure provider_rejected(const embedding_provider& p, int status, std::span<con
                         : "The longest text has " + std::to_string(longest) + " bytes; shorten or chunk texts above the model's limit";
   std::string details;
   json_writer(details).begin_object().member("provider", p.name).member("reason", reason).end_object();
-  return failure(ec::validation_error,
-                 title_of(p) + " rejected the input: " + reason + ". " + hint + ". The node's log has the provider's explanation",
-                 std::move(details));
+  failure why(ec::validation_error, failure_reason::provider_rejection,
+              title_of(p) + " rejected the input: " + reason + ". " + hint + ". The node's log has the provider's explanation");
+  why.details = std::move(details);
+  return why;
 }
 
 std::string embedding_request(const embedding_provider& p, std::span<const std::string> texts, const embedding_use& use) {

@@ -199,7 +199,7 @@ boost::asio::awaitable<result<std::string>> embeddings::post(const embedding_pro
       const auto& why = reply.error();
       if (why.code == ec::deadline_exceeded && left_ms <= p.timeout_ms) co_return failure(ec::deadline_exceeded);
       const int pause_ms = embedding_backoff_ms(attempt);
-      const bool connection_failed = why.code == ec::io_error && why.message != "the answer is too large";
+      const bool connection_failed = why.code == ec::io_error && why.reason != failure_reason::response_too_large;
       if (!connection_failed || attempt == embedding_attempts_max || now_ms() + pause_ms >= until_ms) co_return provider_failed(p, why.message, why.log_text);
       co_await sleep_for(std::chrono::milliseconds(pause_ms));
       continue;

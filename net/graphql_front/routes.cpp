@@ -23,10 +23,10 @@ graphql::request_limits limits_of(const graphql_settings& config, std::size_t ba
 }
 
 std::string_view quota_message(const failure& why) {
-  const auto is = [&why](std::string_view type) { return why.details.find("\"quota_type\":\"" + std::string(type) + '"') != std::string::npos; };
-  if (is("collection_count")) return "Collection limit exceeded for your plan";
-  if (is("vector_count")) return "Vector limit exceeded for your plan";
-  return is("storage") ? "Storage limit exceeded for your plan" : std::string_view(why.message);
+  const auto type = detail_of(why, "quota_type");
+  if (type == "collection_count") return "Collection limit exceeded for your plan";
+  if (type == "vector_count") return "Vector limit exceeded for your plan";
+  return type == "storage" ? "Storage limit exceeded for your plan" : std::string_view(why.message);
 }
 
 /// The contract has fixed messages for some (graphql.md §5).

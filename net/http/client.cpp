@@ -64,9 +64,10 @@ struct connection {
 };
 using connection_ptr = std::unique_ptr<connection>;
 
-failure failed(const char* phase, const error_code& code, const char* message) {
+failure failed(const char* phase, const error_code& code, const char* message, failure_reason reason = failure_reason::none) {
   failure f(ec::io_error, message);
   if (code == beast::error::timeout) f = failure(ec::deadline_exceeded, "no answer in time");
+  f.reason = reason;
   f.log_text = std::string(phase) + ": " + code.message();
   return f;
 }
@@ -212,7 +213,8 @@ asio::awaitable<attempt> exchange(Stream& stream, connection& c, const http_clie
   if (code) {
     made.stale = interim == 0 && !parser->got_some() && code != beast::error::timeout;
     const bool large = code == http::error::body_limit || code == http::error::header_limit;
-    made.outcome = failed("answer", code, large ? "the answer is too large" : "the connection broke");
+    made.outcome = large ? failed("answer", code, "the answer is too large", failure_reason::response_too_large)
+                         : failed("answer", code, "the connection broke");
     co_return made;
   }
   auto response = parser->release();
@@ -283,7 +285,7 @@ asio::awaitable<result<void>> open(connection& c, const http_client_url& url, co
   if (!ip_address::parse(server_name)) SSL_set_tlsext_host_name(c.secure->native_handle(), server_name.c_str());
   c.secure->set_verify_callback(asio::ssl::host_name_verification(server_name));
   co_await c.secure->async_handshake(asio::ssl::stream_base::client, asio::redirect_error(asio::use_awaitable, code));
-  if (code) co_return failed("TLS handshake", code, "its TLS certificate is not accepted, or it speaks no TLS");
+  if (code) co_return failed("TLS handshake", code, "its TLS certificate is not accepted, or it speaks no TLS", failure_reason::tls_failed);
   co_return result<void>{};
 }
 

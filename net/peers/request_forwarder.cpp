@@ -63,7 +63,7 @@ http_response misdirected() {
 
 failure nobody_leads(bool may_have_happened) {
   failure f(ec::no_quorum, may_have_happened ? "The write could not be confirmed; it may have happened. Repeat it with the same request id"
-                                             : "The replication group has no leader; retry");
+                                             : std::string(sentence_of(failure_reason::no_leader)));
   f.retry_after_seconds = 1;
   return f;
 }

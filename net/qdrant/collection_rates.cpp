@@ -19,7 +19,8 @@ result<void> check_tokens(double tokens, rate_limit limit, std::uint64_t cost) {
       limit.of_writes ? "strict_mode_config.write_rate_limit" : "strict_mode_config.read_rate_limit",
       "allows " + std::to_string(limit.per_minute) + " tokens a minute; the request costs " + std::to_string(cost));
   if (cost > limit.per_minute) {
-    refused.message = exceeded + ", " + std::string(beyond_capacity_words);
+    refused.reason = failure_reason::beyond_rate_limit;
+    refused.message = exceeded + ", request larger than rate limiter capacity, please try to split your request";
     return refused;
   }
   refused.code = ec::rate_limit_exceeded;

@@ -17,10 +17,6 @@ struct rate_limit {
   std::uint64_t per_minute = 1;  ///< and the size of the bucket
 };
 
-/// Ends the VALIDATION_ERROR of a request that costs more than a full bucket holds. Waiting would not help it.
-inline constexpr std::string_view beyond_capacity_words =
-    "request larger than rate limiter capacity, please try to split your request";
-
 class collection_rates {
  public:
   using collection = std::pair<tenant_id, collection_id>;

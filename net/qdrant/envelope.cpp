@@ -13,28 +13,36 @@ double seconds_since(const http_request& request) {
   return static_cast<double>(system_clock().steady_us() - request.arrived_steady_us) / 1e6;
 }
 
-/// "Collection 'x' not found" names it, also where the path names another one.
-std::string collection_of(std::string_view message, const http_request& request) {
-  constexpr std::string_view begin = "Collection '", end = "' not found";
-  if (message.starts_with(begin) && message.ends_with(end) && message.size() > begin.size() + end.size())
-    return std::string(message.substr(begin.size(), message.size() - begin.size() - end.size()));
-  return request.segments.size() > 2 ? request.segments[2] : std::string();
+/// Qdrant has three statuses for a request that can never succeed. 0: that of the code.
+int status_of(failure_reason reason) {
+  using enum failure_reason;
+  if (reason == unprocessable || reason == empty_condition || reason == slice_out_of_range) return 422;
+  return reason == beyond_rate_limit ? 429 : 0;
 }
-
-/// How the filter's reader, which the native routes share, ends two refusals that have status 422 here.
-constexpr std::string_view no_test_words = "asks nothing: one of match, range, … is required", slice_index_words = "must be less than total";
 
 /// The sentence that Qdrant has for it; its clients show it, and some look for words in it.
 std::string sentence(const failure& why, const http_request& request) {
   const auto& row = info(why.code);
   const auto message = why.message.empty() || row.http_status == 500 ? std::string(row.text) : why.message;
+  const std::string in_path = request.segments.size() > 2 ? request.segments[2] : "";
+  switch (why.reason) {
+    case failure_reason::unprocessable: return message;
+    case failure_reason::beyond_rate_limit: return "Rate limiting exceeded: " + message;
+    case failure_reason::empty_condition: return std::string(unprocessable_words) + "[At least one field condition must be specified: " + message + "]";
+    case failure_reason::slice_out_of_range: return std::string(unprocessable_words) + "[" + message + "]";
+    case failure_reason::unknown_vector:
+      // Which vectors there are stands in the `message` beside it.
+      if (!why.subject.empty()) return "Wrong input: " + std::string(rest::unknown_vector_words) + why.subject;
+      break;
+    default: break;
+  }
   switch (why.code) {
     case ec::collection_not_found: {
-      const auto name = collection_of(message, request);
-      const bool looked_up = request.segments.size() > 4 && request.segments[3] == "points" && !request.segments[2].ends_with(name);
+      const auto& name = why.subject.empty() ? in_path : why.subject;
+      const bool looked_up = request.segments.size() > 4 && request.segments[3] == "points" && !in_path.ends_with(name);
       return "Not found: Collection " + (looked_up ? name + " not found" : "`" + name + "` doesn't exist!");
     }
-    case ec::collection_already_exists: return "Wrong input: Collection `" + collection_of({}, request) + "` already exists!";
+    case ec::collection_already_exists: return "Wrong input: Collection `" + in_path + "` already exists!";
     case ec::dimension_mismatch: {
       json_parser parser;
       std::uint64_t expected = 0, actual = 0;
@@ -44,16 +52,6 @@ std::string sentence(const failure& why, const http_request& request) {
                ((*details)["vector"].is_string() ? " for vector '" + std::string((*details)["vector"].as_string()) + "'" : "");
       break;
     }
-    case ec::validation_error:
-      if (message.starts_with(unprocessable_words)) return message;
-      if (message.ends_with(beyond_capacity_words)) return "Rate limiting exceeded: " + message;
-      if (message.ends_with(no_test_words))
-        return std::string(unprocessable_words) + "[At least one field condition must be specified: " + message + "]";
-      if (message.ends_with(slice_index_words)) return std::string(unprocessable_words) + "[" + message + "]";
-      // Which vectors there are stands in the `message` beside it.
-      if (const auto at = message.find(rest::unknown_vector_words); at != message.npos && message[at + rest::unknown_vector_words.size()] != ';')
-        return "Wrong input: " + message.substr(at, message.find("; the collection", at) - at);
-      break;
     case ec::parse_error: return "Format error in JSON body: " + message;
     default: break;
   }
@@ -86,16 +84,14 @@ http_response refusal(const failure& why, const http_request& request) {
   auto response = error_response(why, request.correlation_id);
   // Qdrant's uploaders take a 429 with this header for a rate limit, and repeat the request for ever.
   if (why.code == ec::quota_exceeded) std::erase_if(response.headers, [](const auto& header) { return header.name == "Retry-After"; });
-  const auto told = sentence(why, request);
-  // Qdrant has three statuses for a request that can never succeed.
-  if (why.code == ec::validation_error && !told.starts_with("Wrong input")) {
-    response.status = told.starts_with(unprocessable_words) ? 422 : 429;
+  if (const auto status = status_of(why.reason); status != 0) {
+    response.status = status;
     constexpr std::string_view member = "\"status_code\":";
     response.body.replace(response.body.find(member) + member.size(), 3, std::to_string(response.status));
   }
   std::string body;
   json_writer w(body);
-  w.begin_object().key("status").begin_object().member("error", told).end_object();
+  w.begin_object().key("status").begin_object().member("error", sentence(why, request)).end_object();
   w.member("time", seconds_since(request));
   // What any other route would say stands beside it.
   body.append(",").append(response.body, 1);

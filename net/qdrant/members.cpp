@@ -100,7 +100,7 @@ failure unsupported(std::string_view member, std::string_view reason) {
 }
 
 failure unprocessable(std::string_view member, std::string_view reason) {
-  auto refused = failure::validation(member, reason);
+  auto refused = failure::validation(member, reason, failure_reason::unprocessable);
   refused.message = std::string(unprocessable_words) + "[" + refused.message + "]";
   return refused;
 }

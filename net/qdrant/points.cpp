@@ -32,17 +32,18 @@ bool is_by_name(const json_value& json) { return json.is_object() && !(json["ind
 /// Qdrant refuses a malformed vector with 422, and its own place for it.
 failure in_qdrant_words(failure why, std::size_t number) {
   const auto place = "points[" + std::to_string(number) + "].vector";
-  const std::string_view message = why.message;
-  if (message.ends_with("indices must be unique")) return unprocessable(place + ".?.indices", "Validation error: must be unique [{}]");
-  if (message.ends_with("must have the same length")) return unprocessable(place + ".?.values", "Validation error: must be the same length as indices [{}]");
-  if (const auto at = message.rfind(": all vectors must"); at != message.npos) return unprocessable(place + ".?.data", message.substr(at + 2));
-  if (message.find(": dense vector must not be empty") != message.npos) return unprocessable(place, "dense vector must not be empty");
-  return why;
+  switch (why.reason) {
+    case failure_reason::repeated_sparse_index: return unprocessable(place + ".?.indices", "Validation error: must be unique [{}]");
+    case failure_reason::uneven_sparse_vector: return unprocessable(place + ".?.values", "Validation error: must be the same length as indices [{}]");
+    case failure_reason::uneven_multivector: return unprocessable(place + ".?.data", detail_of(why, "reason"));
+    case failure_reason::empty_vector: return unprocessable(place, "dense vector must not be empty");
+    default: return why;
+  }
 }
 
 /// Qdrant's own sentences stay as they are.
 failure at_point(failure why, std::size_t number, std::size_t points) {
-  if (why.message.starts_with(unprocessable_words)) return why;
+  if (why.reason == failure_reason::unprocessable) return why;
   return rest::about_point(std::move(why), number, points);
 }
 

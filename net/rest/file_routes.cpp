@@ -185,14 +185,12 @@ ops::reply<void> check_upload_target(file_context& c, const upload_form& form) {
 
 /// Vectorizer's clients tell two refusals by an `error_type` that no `ec` has.
 result<http_response> upload_refusal(const failure& why, const http_request& http) {
-  for (const auto reason : {unknown_ending, not_text}) {
-    if (!why.details.ends_with(R"("reason":")" + std::string(reason) + R"("})")) continue;
-    auto response = error_response(why, http.correlation_id);
-    const auto usual = error_type_of(why.code);
-    response.body.replace(response.body.find(usual), usual.size(), reason);
-    return response;
-  }
-  return why;
+  const auto reason = detail_of(why, "reason");
+  if (reason != unknown_ending && reason != not_text) return why;
+  auto response = error_response(why, http.correlation_id);
+  const auto usual = error_type_of(why.code);
+  response.body.replace(response.body.find(usual), usual.size(), reason);
+  return response;
 }
 
 /// Vectorizer answers when the file can be searched. False if it is still pending near the deadline.

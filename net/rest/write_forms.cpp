@@ -95,7 +95,7 @@ result<void> add_point(const json_value& json, const write_settings& settings, o
   for (const std::string_view option : {"auto_chunk", "chunk_size", "chunk_overlap"})
     if (!json[option].missing()) return failure::validation(option, "applies only to a `text` without a vector");
   auto p = read_vector_item(json, settings);
-  if (!p && p.error().details == failure::validation("embedding", "is required").details)
+  if (!p && detail_of(p.error(), "field") == "embedding" && json["embedding"].missing())
     return failure::validation("embedding", "is required: give the point a `vector` or a `text`");
   if (!p) return p.error();
   if (has_text(json)) {

@@ -6,7 +6,7 @@ namespace waggle {
 
 result<void> state_machine::runner::operator()(const commit_graph_op& op) {
   if (!about_graph()) return refuse(ec::collection_not_found);
-  if (op.read_stamp != tenant_->graph_stamp) return refuse(ec::not_ready, std::string(stale_graph_commit));
+  if (op.read_stamp != tenant_->graph_stamp) return refuse(ec::not_ready, failure_reason::stale_graph_commit);
   commits_graph_ = true;
   graph_before_ = tenant_->now.graph;
   tenant_->graph_stamp = op.stamp;

@@ -38,7 +38,7 @@ result<void> state_machine::runner::operator()(const offload_op& op) {
     return {};
   }
   if (object == objects.end() || !allows_step(object->state, op.what))
-    return refuse(ec::conflict, std::string(collection_offloaded));
+    return refuse(ec::conflict, failure_reason::collection_offloaded);
   switch (op.what) {
     case begin_upload: break;
     case commit: return commit_offload(op, *object);
@@ -139,7 +139,7 @@ void state_machine::runner::release_objects(collection_id collection) {
 }
 
 result<void> state_machine::runner::refuse_as_offloaded() {
-  return refuse(ec::not_ready, std::string(collection_offloaded));
+  return refuse(ec::not_ready, failure_reason::collection_offloaded);
 }
 
 }  // namespace waggle

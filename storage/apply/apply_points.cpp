@@ -61,7 +61,7 @@ result<void> state_machine::runner::run_parts() {
     collection_ = std::move(*found);
     // A restore has replaced the graph. Unlike the other refusal, this one is not remembered, so the request can try again.
     if (!collection_ && !entry_.parts.empty() && std::ranges::any_of(entry_.parts.front().ops, holds_one_of<commit_graph_op>))
-      return refuse(ec::not_ready, std::string(stale_graph_commit));
+      return refuse(ec::not_ready, failure_reason::stale_graph_commit);
     if (!collection_) return refuse(ec::collection_not_found);
   }
   for (const auto& part : entry_.parts) {
@@ -90,8 +90,13 @@ result<void> state_machine::runner::refuse(ec code, std::string message) {
   return {};
 }
 
+result<void> state_machine::runner::refuse(ec code, failure_reason reason) {
+  out_ = refused_entry(code, reason);
+  return {};
+}
+
 result<void> state_machine::runner::refuse_as_busy(const collection_record* busy) {
-  return refuse(ec::not_ready, std::string((busy ? *busy : *collection_).has_staged_write() ? staged_write_running : snapshot_task_running));
+  return refuse(ec::not_ready, (busy ? *busy : *collection_).has_staged_write() ? failure_reason::staged_write_running : failure_reason::snapshot_task_running);
 }
 
 result<void> state_machine::runner::keep(const result<item_outcome>& item, const std::string& id) {
@@ -227,7 +232,7 @@ result<void> state_machine::runner::operator()(const snapshot_indexes_op& op) {
 }
 
 result<void> state_machine::runner::operator()(const restore_snapshot_op& op) {
-  if (collection_->task) return refuse(ec::not_ready, std::string(snapshot_task_running));
+  if (collection_->task) return refuse(ec::not_ready, failure_reason::snapshot_task_running);
   auto known = tx_.overlay.get(meta, keys_.snapshot_record(entry_.collection, shard_, op.snapshot));
   if (!known) return known.error();
   if (!*known) return refuse(ec::snapshot_not_found);

@@ -279,7 +279,7 @@ result<void> state_machine::runner::fence_shard(const spread_step& step) {
   if (has_snapshots && !wanted.lifted && step.snapshots.empty()) return refuse(ec::conflict, "The collection has snapshots; delete them to let it be resharded");
   const auto running = find_snapshot_progress(tx_.overlay, keys_, step.which);
   if (!running) return running.error();
-  if (*running && !wanted.lifted) return refuse(ec::conflict, std::string(snapshot_task_running));
+  if (*running && !wanted.lifted) return refuse(ec::conflict, failure_reason::snapshot_task_running);
   const auto held = stored_fence(tx_.overlay, keys_.shard_fence(step.which));
   if (!held) return held.error();
   if (*held < wanted) tx_.overlay.put(meta, keys_.shard_fence(step.which), encode_shard_fence(wanted));

@@ -68,7 +68,9 @@ rehearsed_write state_machine::rehearse(kv_store& kv, const log_entry& entry, st
   change_recorder recorder(chunk_max);
   tx.recorder = &recorder;
   auto outcome = *earlier ? result<write_outcome>(std::move(**earlier)) : runner(scratch, tx, entry).run();
-  if (!outcome || outcome->message == staged_write_running || !tx.overlay.references_since_mark().empty()) return out;
+  if (!outcome || outcome->reason == failure_reason::staged_write_running ||
+      !tx.overlay.references_since_mark().empty())
+    return out;
   if (outcome->repeated || outcome->code != ec::ok) {
     out.what = rehearsed_write::verdict::answered;
     out.answer = std::move(*outcome);

@@ -152,7 +152,7 @@ result<void> collection_store::scan(kv_family family, const std::string& begin, 
     if (auto scanned = scan_whole(*kv_, begin, end, visit); !scanned) return scanned;
     const auto after = tier_of(*kv_, nullptr, begin);
     if (!after) return after.error();
-    return after->changes == tier->changes ? result<void>() : failure(ec::not_ready, std::string(collection_offloaded));
+    return after->changes == tier->changes ? result<void>() : failure(ec::not_ready, failure_reason::collection_offloaded);
   }
   std::string key = begin;
   for (auto page_bytes = bytes != 0 ? bytes : first_page_bytes;; page_bytes = std::min(4 * page_bytes, page_bytes_max)) {

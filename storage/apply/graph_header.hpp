@@ -12,8 +12,6 @@ inline constexpr std::string_view graph_header_id = "graph";
 inline constexpr std::string_view graph_schema_id = "schema";
 /// Stamps of commits have this bit. Those of restored graphs do not.
 inline constexpr std::uint64_t commit_stamp_bit = std::uint64_t{1} << 63;
-/// The message of the NOT_READY that refuses a commit for its stamp.
-inline constexpr std::string_view stale_graph_commit = "The graph has changed since it was read";
 
 struct graph_header {
   std::uint64_t nodes = 0, relationships = 0;

@@ -42,11 +42,4 @@ inline std::string encode(const group_totals& totals) {
 
 }  // namespace group_keys
 
-inline write_outcome refused_entry(ec code, std::string message) {
-  write_outcome out;
-  out.code = code;
-  out.message = std::move(message);
-  return out;
-}
-
 }  // namespace waggle

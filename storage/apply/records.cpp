@@ -444,6 +444,7 @@ result<remembered_outcome> decode_outcome(std::string_view bytes) {
   };
   o.code = code();
   o.message = r.text();
+  if (o.code != ec::ok) o.reason = reason_in_released_text(o.message);
   for (auto* v : {&o.inserted, &o.updated, &o.deleted, &o.bytes_added, &o.bytes_freed}) *v = r.varint();
   for (auto n = r.varint(); n > 0 && r.ok(); --n) {
     item_outcome item;

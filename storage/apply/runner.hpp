@@ -154,6 +154,7 @@ class state_machine::runner {
   void drop_history();
   void refuse_growth(quota_type type, std::uint64_t limit, std::uint64_t used, std::uint64_t requested, std::uint64_t bytes_requested = 0);
   result<void> refuse(ec code, std::string message = {});
+  result<void> refuse(ec code, failure_reason reason);
   /// Because of the task of `busy`, or of the entry's collection.
   result<void> refuse_as_busy(const collection_record* busy = nullptr);
   /// Whoever has that name, also as an alias; null: nobody.

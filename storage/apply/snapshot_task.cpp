@@ -127,7 +127,7 @@ result<void> check_not_restoring(const kv_store& kv, const kv_snapshot* at, cons
 
 result<void> check_readable(task_kind during) {
   if (!rewrites_points(during)) return {};
-  failure why(ec::not_ready, std::string(snapshot_task_running));
+  failure why(ec::not_ready, failure_reason::snapshot_task_running);
   why.retry_after_seconds = 1;
   return why;
 }
@@ -166,7 +166,7 @@ result<void> snapshot_planner::read_totals() {
   const auto running = find_snapshot_progress(store_, keys_, of_.id);
   if (!running) return running.error();
   if (*running && (*running)->kind < task_kind::preparing)
-    return failure(ec::not_ready, std::string(snapshot_task_running));
+    return failure(ec::not_ready, failure_reason::snapshot_task_running);
   return {};
 }
 

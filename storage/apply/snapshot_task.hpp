@@ -8,12 +8,6 @@
 
 namespace waggle {
 
-/// The message of the NOT_READY that a collection's task causes.
-inline constexpr std::string_view snapshot_task_running =
-    "The collection is busy with a snapshot, a restore or a large write by filter; retry";
-/// The same for the lock of a staged write, which is short. The leader proposes such an entry again.
-inline constexpr std::string_view staged_write_running = "The collection is busy with a large write; retry";
-
 /// What a write by filter has staged, and what committing it does.
 struct staged_write {
   struct shard_totals {

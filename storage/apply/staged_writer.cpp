@@ -99,7 +99,7 @@ class staged_writer : public std::enable_shared_from_this<staged_writer> {
 
   void locked(result<write_outcome> outcome) {
     // Writes go on beside a snapshot, which may take long.
-    if (outcome && outcome->message == snapshot_task_running) return write_whole();
+    if (outcome && outcome->reason == failure_reason::snapshot_task_running) return write_whole();
     if (outcome && !is_ok(outcome)) return done_(std::move(outcome));
     if (!outcome) return abort(std::move(outcome));
     renew_later();

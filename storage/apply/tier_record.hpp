@@ -14,8 +14,6 @@
 
 namespace waggle {
 
-inline constexpr std::string_view collection_offloaded = "The collection is being offloaded or onloaded; retry";
-
 /// All that is needed to fetch, decrypt and verify an object.
 struct object_descriptor {
   /// A page is this much of the plaintext, and its GCM tag.

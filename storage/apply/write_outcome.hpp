@@ -58,4 +58,15 @@ struct write_outcome {
   std::optional<quota_refusal> quota;  ///< with ec::quota_exceeded; never remembered
 };
 
+inline write_outcome refused_entry(ec code, std::string message, failure_reason reason = failure_reason::none) {
+  write_outcome out;
+  out.code = code;
+  out.reason = reason;
+  out.message = std::move(message);
+  return out;
+}
+inline write_outcome refused_entry(ec code, failure_reason reason) {
+  return refused_entry(code, std::string(sentence_of(reason)), reason);
+}
+
 }  // namespace waggle

@@ -132,7 +132,7 @@ bool tenant_view::has_spread() const {
 
 result<void> tenant_view::pin(const std::function<result<std::shared_ptr<const shard_line>>(const collection_record&)>& how) {
   for (auto& one : collections_) {
-    if (one.record.restoring()) return failure(ec::not_ready, std::string(snapshot_task_running));
+    if (one.record.restoring()) return failure(ec::not_ready, failure_reason::snapshot_task_running);
     if (!one.record.spread) continue;
     auto line = how(one.record);
     // It was deleted just now, or is lost: the next view knows.

@@ -197,14 +197,14 @@ result<sparse_vector> read_sparse(const json_value& value, std::string_view fiel
     if (entries.size() < numbers.size())
       entries.emplace_back(static_cast<std::uint32_t>(index), numbers[entries.size()]);
     else
-      return failure::validation(field, "indices and values must have the same length");
+      return failure::validation(field, "indices and values must have the same length", failure_reason::uneven_sparse_vector);
   }
   if (entries.size() != numbers.size())
-    return failure::validation(field, "indices and values must have the same length");
+    return failure::validation(field, "indices and values must have the same length", failure_reason::uneven_sparse_vector);
   std::sort(entries.begin(), entries.end());
   for (std::size_t i = 0; i < entries.size(); ++i) {
     if (i > 0 && entries[i].first == entries[i - 1].first)
-      return failure::validation(field, "indices must be unique");
+      return failure::validation(field, "indices must be unique", failure_reason::repeated_sparse_index);
     sparse.indices.push_back(entries[i].first);
     sparse.values.push_back(entries[i].second);
   }

@@ -21,10 +21,12 @@ result<named_vector> read_multivector(const json_value& json, std::string_view f
   for (const auto element : json.as_array()) {
     one.clear();
     if (auto read = read_floats(json_value(element), field, one); !read) return read.error();
-    if (one.empty()) return failure::validation(field, "all vectors must be non-empty");
+    if (one.empty())
+      return failure::validation(field, "all vectors must be non-empty", failure_reason::uneven_multivector);
     if (!v.values.empty() && one.size() != v.layout.dimension)
       return failure::validation(
-          field, "all vectors must have the same dimension, found vector with dimension " + std::to_string(one.size()));
+          field, "all vectors must have the same dimension, found vector with dimension " + std::to_string(one.size()),
+          failure_reason::uneven_multivector);
     if (v.values.size() + one.size() > limits::multivector_floats_max)
       return failure::validation(field, "has more than 1,048,576 numbers; send fewer vectors");
     v.layout.dimension = static_cast<std::uint32_t>(one.size());
@@ -93,7 +95,8 @@ result<std::vector<named_vector>> read_named_vectors(const json_value& object, s
     auto v = read_vector_value(json, place);
     if (!v) return v.error();
     if (v->layout.kind == vector_kind::dense && (v->values.empty() || v->values.size() > limits::dimension_max))
-      return failure::validation(place, "dense vector must not be empty, nor have a dimension above 65536");
+      return failure::validation(place, "dense vector must not be empty, nor have a dimension above 65536",
+                                 failure_reason::empty_vector);
     numbers += v->values.size() + v->indices.size();
     if (numbers > limits::multivector_floats_max)
       return failure::validation(field, "has more than 1,048,576 numbers in all; send fewer");
@@ -146,8 +149,8 @@ result<void> fit_named_vectors(const vector_schema& schema, std::vector<named_ve
 
 failure unknown_vector(std::string_view field, std::string_view asked, const std::vector<std::string_view>& known) {
   constexpr std::size_t shown_max = 10;
-  std::string reason(unknown_vector_words);
-  reason.append(asked.size() <= limits::vector_name_bytes_max ? asked : "(too long)").append("; the collection");
+  const std::string shown(asked.size() <= limits::vector_name_bytes_max ? asked : "(too long)");
+  auto reason = std::string(unknown_vector_words) + shown + "; the collection";
   if (known.size() == 1) {
     reason += known.front().empty() ? "'s vector has no name" : "'s vector is named `" + std::string(known[0]) + "`";
   } else {
@@ -158,7 +161,9 @@ failure unknown_vector(std::string_view field, std::string_view asked, const std
   }
   if (asked.empty() && field == "using" && !known.empty()) reason += "; name one in `using`";
   if (field == "named_vectors") reason += "; a default vector goes in `vector`";
-  return failure::validation(field, reason);
+  auto why = failure::validation(field, reason, failure_reason::unknown_vector);
+  why.subject = shown;
+  return why;
 }
 
 failure unknown_vector(std::string_view field, std::string_view asked, const vector_schema& schema) {

@@ -67,7 +67,9 @@ failure explain_unopened_store(const std::filesystem::path& directory, const fai
   // Only its complaints about a WAL's records name no file.
   const auto name = file_named_in(why.log_text);
   const auto file = name.empty() ? active_wal(directory) : directory / name;
-  return corrupt_store(store_damage_text(file.string(), why.log_text));
+  auto explained = corrupt_store(store_damage_text(file.string(), why.log_text));
+  explained.reason = failure_reason::store_damaged;
+  return explained;
 }
 
 void report_store_damage(damage_registry& registry, const std::filesystem::path& directory, const failure& why) {
@@ -84,7 +86,5 @@ std::string known_store_damage(const damage_registry& registry) {
     if (report.kind == damage_kind::store && !report.tenant) return store_damage_text(report.file, report.detail);
   return {};
 }
-
-bool is_store_damage(const failure& why) { return why.log_text.find(store_runbook) != std::string::npos; }
 
 }  // namespace waggle

@@ -23,7 +23,5 @@ failure explain_unopened_store(const std::filesystem::path& directory, const fai
 void report_store_damage(damage_registry& registry, const std::filesystem::path& directory, const failure& why);
 /// A message for the operator; "" unless the shared database is known to be damaged.
 std::string known_store_damage(const damage_registry& registry);
-/// Whether the failure has such a message.
-bool is_store_damage(const failure& why);
 
 }  // namespace waggle

@@ -125,7 +125,7 @@ result<filter_condition> filter_reader::read_condition(const json_value& json, s
     if (!test.empty()) return refuse(name, "cannot be combined with another test; write one condition for each");
     test = name;
   }
-  if (test.empty()) return refuse("asks nothing: one of match, range, … is required");
+  if (test.empty()) return failure::validation(at_, "asks nothing: one of match, range, … is required", failure_reason::empty_condition);
   if (auto tag = check_tag(json["type"], test); !tag) return tag.error();
   return read_test(test, json, depth);
 }
@@ -234,7 +234,7 @@ result<filter_condition> filter_reader::read_slice(const json_value& json) const
   slice_condition out;
   if (!json["total"].get_uint64(out.total) || out.total == 0) return refuse("total", "must be a positive integer");
   if (!json["index"].get_uint64(out.index)) return refuse("index", "must be an integer from 0 on");
-  if (out.index >= out.total) return refuse("index", "must be less than total");
+  if (out.index >= out.total) return failure::validation(at_ + ".index", "must be less than total", failure_reason::slice_out_of_range);
   return filter_condition(out);
 }
 

@@ -13,7 +13,6 @@ constexpr std::size_t nonce_at = id_at + master_key_id_digits;
 constexpr std::size_t key_at = nonce_at + position_cipher::nonce_size;
 constexpr std::size_t wrapped_key_bytes = 12 + secret_key::size + 16;  // nonce, key, tag
 constexpr std::size_t checksum_at = key_at + wrapped_key_bytes;
-constexpr std::string_view needed_key_member = "backup_key_id";
 
 /// It tells a damaged key id from a wrong master key.
 std::string checksum_of(std::string_view header) {
@@ -55,7 +54,7 @@ result<position_cipher> open(const backup_keys& keys, std::string_view first) {
 failure wrong_key(std::string_view first, std::string_view configured_id) {
   const auto id = key_id(first);
   if (id.empty()) return damaged_header();
-  failure error(ec::conflict, "The backup is encrypted with master key " + id);
+  failure error(ec::conflict, failure_reason::wrong_backup_key, "The backup is encrypted with master key " + id);
   if (configured_id.empty())
     error.message += ", but encryption is off; configure that key in tenancy.encryption";
   else
@@ -63,12 +62,8 @@ failure wrong_key(std::string_view first, std::string_view configured_id) {
         ", but tenancy.encryption has key " + std::string(configured_id) +
         "; configure the backup's key or, if it was rotated, put the `keys` directory beside the backup's files";
   error.log_text = error.message;
-  json_writer(error.details).begin_object().member(needed_key_member, id).end_object();
+  json_writer(error.details).begin_object().member("backup_key_id", id).end_object();
   return error;
-}
-
-bool is_wrong_key(const failure& error) {
-  return error.code == ec::conflict && error.details.find(needed_key_member) != std::string::npos;
 }
 
 }  // namespace waggle::portable_file

@@ -20,6 +20,5 @@ result<position_cipher> open(const backup_keys& keys, std::string_view first);
 
 /// A CONFLICT that names both keys. `configured_id` is empty without encryption.
 failure wrong_key(std::string_view first, std::string_view configured_id);
-bool is_wrong_key(const failure& error);
 
 }  // namespace waggle::portable_file

@@ -15,13 +15,9 @@ std::uint64_t segment_reads::tag_of(const tenant_id& owner, collection_id collec
 }
 
 failure segment_reads::refusal() {
-  failure why(ec::not_ready, "A file of the collection is damaged and is being repaired; retry");
+  failure why(ec::not_ready, failure_reason::segment_under_repair);
   why.retry_after_seconds = 1;
   return why;
-}
-
-bool segment_reads::is_refusal(const failure& why) {
-  return why.code == ec::not_ready && why.message == refusal().message;
 }
 
 void segment_reads::begin(const tenant_id& owner, collection_id collection) {

@@ -16,7 +16,6 @@ class segment_reads {
   static std::uint64_t tag_of(const tenant_id& owner, collection_id collection);
   /// NOT_READY: the next request waits until the shard has reloaded.
   static failure refusal();
-  static bool is_refusal(const failure& why);
 
   /// Damage that was known before this call is the caller's to check, after it.
   void begin(const tenant_id& owner, collection_id collection);

@@ -116,12 +116,11 @@ result<std::string> analyzer_schema(const json_value& options) {
   return schema;
 }
 
-failure about_options(failure why) {
-  constexpr std::string_view index_place = "field_schema";
-  for (auto* text : {&why.message, &why.details})
-    if (const auto at = text->find(index_place); at != std::string::npos)
-      text->replace(at, index_place.size(), "options");
-  return why;
+failure about_options(const failure& why) {
+  if (why.subject.empty()) return why;
+  auto told = failure::validation("options." + why.subject, detail_of(why, "reason"));
+  told.code = why.code;
+  return told;
 }
 
 /// The magnitude of the token's MurmurHash3, read as a signed number.

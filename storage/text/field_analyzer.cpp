@@ -33,7 +33,9 @@ struct analyzer_options {
 };
 
 failure invalid_option(std::string_view name, std::string_view reason) {
-  return failure::validation("field_schema." + std::string(name), reason);
+  auto why = failure::validation("field_schema." + std::string(name), reason);
+  why.subject = name;
+  return why;
 }
 
 failure unsupported_option(std::string_view name, std::string_view reason) {

@@ -71,7 +71,7 @@ outcome<exit_code> account_commands::settle(command_context& context) const {
   const auto root = remove_ ? api.del(target) : api.put(target + "/owner", std::move(body));
   if (!root) {
     auto why = root.error();
-    if (why.message.find("issued by HiveHub") != std::string::npos) why.remedy = "use --remove or --operator";
+    if (why.node_reason == "keys_issued_by_hub") why.remedy = "use --remove or --operator";
     return why;
   }
   context.io.out << (context.json() ? root->to_text() : account + " is " + state) << '\n';

@@ -11,25 +11,31 @@ std::string error_code_of(const http_response& response) {
 }
 
 command_failure failure_of(const http_response& response) {
-  std::string text;
   json_parser parser;
-  if (const auto root = parser.parse(response.body)) {
-    text = text_of((*root)["message"]);
-    if (const auto code = text_of((*root)["code"]); !code.empty()) text += " (" + std::string(code) + ")";
-  }
-  if (text.empty()) text = "The node answered with HTTP status " + std::to_string(response.status);
-  if (text.ends_with("(TENANT_REQUIRED)")) return {exit_code::failed, text, "add --tenant UUID if the command has that option, or use the tenant's key"};
-  switch (response.status) {
-    case 401: return {exit_code::auth, text, "give a valid credential with --token-file or WAGGLE_TOKEN"};
-    case 403:
-      if (text.starts_with("Admin access required")) return {exit_code::auth, text, "use an admin key; commands for the node or the cluster need an operator's, not a tenant's"};
-      return {exit_code::auth, text, text.ends_with("(TENANT_SUSPENDED)") ? "the tenant must be active, here and in HiveHub" : "use a credential that has this permission"};
-    case 404: return {exit_code::not_found, text};
-    case 409:
-    case 412: return {exit_code::conflict, text};
-    case 507: return {exit_code::failed, text, "free disk space on the node; reads and deletes still work"};
-    default: return {exit_code::failed, text};
-  }
+  const auto parsed = parser.parse(response.body);
+  const auto root = parsed ? *parsed : json_value();
+  command_failure why(exit_code::failed, std::string(text_of(root["message"])));
+  why.node_code = text_of(root["code"]);
+  why.node_reason = text_of(root["details"]["reason"]);
+  if (!why.node_code.empty()) why.message += " (" + why.node_code + ")";
+  if (why.message.empty()) why.message = "The node answered with HTTP status " + std::to_string(response.status);
+  const auto status = response.status;
+  if (status == 401 || status == 403) why.code = exit_code::auth;
+  if (status == 404) why.code = exit_code::not_found;
+  if (status == 409 || status == 412) why.code = exit_code::conflict;
+  if (why.node_code == "TENANT_REQUIRED")
+    why.remedy = "add --tenant UUID if the command has that option, or use the tenant's key";
+  else if (why.node_code == "TENANT_SUSPENDED")
+    why.remedy = "the tenant must be active, here and in HiveHub";
+  else if (status == 401)
+    why.remedy = "give a valid credential with --token-file or WAGGLE_TOKEN";
+  else if (status == 403 && root["required"].present() && root["required"].to_text() == R"(["ADMIN"])")
+    why.remedy = "use an admin key; commands for the node or the cluster need an operator's, not a tenant's";
+  else if (status == 403)
+    why.remedy = "use a credential that has this permission";
+  else if (status == 507)
+    why.remedy = "free disk space on the node; reads and deletes still work";
+  return why;
 }
 
 outcome<json_value> node_api::get(const std::string& target) & {

@@ -103,7 +103,7 @@ outcome<search_comparison> compare_searches(const command_context& context, cons
   reader from(context);
   search_comparison out;
   const auto is_damaged = [&](const command_failure& why) {
-    if (!why.message.ends_with("(TENANT_UNAVAILABLE)")) return false;
+    if (why.node_code != "TENANT_UNAVAILABLE") return false;
     context.io.err << "warning: searches of " << printable(original.name) << " were not compared, because the original is damaged or unavailable\n";
     return true;
   };

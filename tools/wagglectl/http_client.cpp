@@ -57,8 +57,9 @@ class http_client::connection {
     if (error.code == ec::deadline_exceeded)
       why = why.substr(0, why.find(':')) + ": no answer within " + std::to_string(options_.timeout_ms) + " ms";
     return {exit_code::unreachable, "Cannot reach " + where_.text() + " (" + why + ")",
-            why.starts_with("TLS") ? tls_remedy(!options_.ca_cert.empty())
-                                   : "check that waggled is running there and that --endpoint is right, with https:// if the node uses TLS"};
+            error.reason == failure_reason::tls_failed
+                ? tls_remedy(!options_.ca_cert.empty())
+                : "check that waggled is running there and that --endpoint is right, with https:// if the node uses TLS"};
   }
 
   outcome<void> make_client() {

@@ -25,6 +25,7 @@ struct command_failure {
   exit_code code = exit_code::failed;
   std::string message;
   std::string remedy;
+  std::string node_code, node_reason;  ///< `code` and `details.reason` of the node's answer
 
   command_failure() = default;
   command_failure(exit_code c, std::string m, std::string r = {})

@@ -54,7 +54,7 @@ outcome<exit_code> print_search(command_context& context, const std::string& col
   const auto path = "/collections/" + encode_segment(collection), target = path + "/query";
   auto api = context.api();
   auto root = api.post(target, body);
-  if (!root && root.error().message.find("`allow_partial=true`") != std::string::npos) {
+  if (!root && root.error().node_reason == "lost_vectors") {
     if (!allow_partial) return command_failure(root.error().code, root.error().message, "add --allow-partial to search the rest");
     root = api.post(target + "?allow_partial=true", body);
     if (root) context.io.err << "warning: lost vectors were not searched; `wagglectl collections lost` lists their points\n";

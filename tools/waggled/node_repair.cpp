@@ -120,13 +120,16 @@ void node::stop_repairs() {
 }
 
 failure node::after_failed_start(failure why) {
-  if (const auto damage = kv_ ? known_store_damage(kv_->damage()) : std::string(); !damage.empty())
+  if (const auto damage = kv_ ? known_store_damage(kv_->damage()) : std::string(); !damage.empty()) {
+    why.reason = failure_reason::store_damaged;
     why.log_text = (why.log_text.empty() ? why.message : why.log_text) + ": " + damage;
+  }
   const auto directory = std::filesystem::path(config_.data_dir) / "_node";
   // Some steps read the store before the node owns it.
-  if (!is_store_damage(why) && is_file_damage(why) && why.log_text.find("_node/kv/") != std::string::npos)
+  if (why.reason != failure_reason::store_damaged && is_file_damage(why) &&
+      why.log_text.find("_node/kv/") != std::string::npos)
     why = explain_unopened_store(directory / "kv", why);
-  if (!is_store_damage(why) || rebuild_succeeded_.has_value() || told_to_stop()) return why;
+  if (why.reason != failure_reason::store_damaged || rebuild_succeeded_.has_value() || told_to_stop()) return why;
   if (const auto card = load_card(directory); card && *card && request_store_rebuild(directory, why.log_text)) {
     log_event(log_level::error, "cluster", "restarting to rebuild the store from the other nodes",
               {{"why", why.log_text}});

@@ -124,6 +124,12 @@ failure_reason reason_in_released_text(std::string_view text) {
   return failure_reason::none;
 }
 
+failure failure::no_collection(std::string name) {
+  failure why(ec::collection_not_found, "Collection '" + name + "' not found");
+  why.subject = std::move(name);
+  return why;
+}
+
 failure failure::validation(std::string_view field, std::string_view problem, failure_reason reason) {
   std::string details = "{\"field\":";
   append_json_string(details, field);

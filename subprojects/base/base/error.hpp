@@ -120,10 +120,10 @@ const error_info& info(ec code);
 enum class failure_reason : std::uint8_t {
   none,
   // These have one sentence each, `sentence_of`.
-  no_leader,
+  no_leader,  ///< the write is in no log; after any other NO_QUORUM it may have happened
   stale_selection,  ///< a cutover has given new versions to the points that a write selected
   snapshot_task_running,
-  staged_write_running,
+  staged_write_running,  ///< its lock is short, so the leader proposes the refused entry again
   stale_graph_commit,
   collection_offloaded,
   segment_under_repair,
@@ -133,7 +133,7 @@ enum class failure_reason : std::uint8_t {
   response_too_large,
   provider_rejection,  ///< sending the same texts again would not help
   no_texts,
-  member_missing,
+  tls_failed,
   empty_condition,
   slice_out_of_range,
   unknown_vector,
@@ -161,6 +161,7 @@ struct failure {
   std::string details;
   std::string extra_members;
   std::string log_text;
+  std::string subject;  ///< for who words it anew: the name or the cause that `message` has in a sentence
   int retry_after_seconds = 0;  ///< 0 = no Retry-After header
 
   failure() = default;
@@ -174,6 +175,7 @@ struct failure {
     f.log_text = std::move(log);
     return f;
   }
+  static failure no_collection(std::string name);
   /// 400 VALIDATION_ERROR with details{field,reason}.
   static failure validation(std::string_view field, std::string_view problem, failure_reason reason = failure_reason::none);
 };

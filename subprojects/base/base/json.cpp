@@ -80,12 +80,20 @@ std::string_view describe(simdjson::error_code code) {
 }
 
 failure parse_failure(simdjson::error_code code, std::string_view body = {}) {
-  if (code == simdjson::DEPTH_ERROR) return failure(ec::parse_error, "The body is nested deeper than 64 levels");
-  std::string text = "The body is not valid JSON: ";
-  text += has_nan_or_infinity(body) ? "it contains NaN or Infinity; send finite numbers only" : describe(code);
-  return failure(ec::parse_error, std::move(text));
+  failure why(ec::parse_error);
+  why.subject = "is not valid JSON: ";
+  why.subject += has_nan_or_infinity(body) ? "it contains NaN or Infinity; send finite numbers only" : describe(code);
+  if (code == simdjson::DEPTH_ERROR) why.subject = "is nested deeper than 64 levels";
+  why.message = "The body " + why.subject;
+  return why;
 }
 }  // namespace
+
+std::string detail_of(const failure& why, std::string_view member) {
+  json_parser parser;
+  const auto details = parser.parse(why.details);
+  return details && (*details)[member].is_string() ? std::string((*details)[member].as_string()) : std::string();
+}
 
 json_value json_value::operator[](std::string_view name) const {
   if (!is_object()) return {};

@@ -68,6 +68,9 @@ class json_parser {
   simdjson::dom::parser parser_;
 };
 
+/// A string member of its `details`, or "".
+std::string detail_of(const failure& why, std::string_view member);
+
 /// Reads an array of finite numbers that fit float32. `field` names the member in the error.
 result<void> read_floats(const json_value& value, std::string_view field, std::vector<float>& out);
 

@@ -48,8 +48,7 @@ std::string refusal(const std::vector<fault>& faults, const answer_context& of) 
   std::string out = R"({"errors":[)";
   for (const auto& one : faults) {
     if (&one != &faults.front()) out += ',';
-    const bool syntax = one.message.starts_with("Syntax error");
-    append_error(out, failure(syntax ? ec::parse_error : ec::validation_error, one.message), of, &one.at, "");
+    append_error(out, failure(one.of_syntax ? ec::parse_error : ec::validation_error, one.message), of, &one.at, "");
   }
   return out + "]}";
 }

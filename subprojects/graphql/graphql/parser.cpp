@@ -41,7 +41,7 @@ boost::system::result<document, fault> parse(std::string_view text) {
     return refused;
   } catch (const tao::pegtl::parse_error& error) {
     const auto at = error.positions().front().byte;
-    return fault{unexpected(text, at), static_cast<offset>(at)};
+    return fault{unexpected(text, at), static_cast<offset>(at), true};
   }
   return builder.take();
 }

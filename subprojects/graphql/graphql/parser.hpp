@@ -11,6 +11,7 @@ namespace waggle::graphql {
 struct fault {
   std::string message;
   offset at = 0;
+  bool of_syntax = false;
 };
 
 /// Selections, values and types nested deeper are refused while they are read.

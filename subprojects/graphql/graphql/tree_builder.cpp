@@ -77,7 +77,7 @@ void tree_builder::on(tag<grammar::block_text>, const lexeme& t) { add(value::ki
 
 void tree_builder::on(tag<grammar::line_text>, const lexeme& t) {
   auto text = decode_line_text(t.text);
-  if (!text) throw fault{"Syntax error: an escape in a string names no character", t.at};
+  if (!text) throw fault{"Syntax error: an escape in a string names no character", t.at, true};
   add(value::kind::text, std::move(*text), t);
 }
 

@@ -168,7 +168,7 @@ TEST_CASE("staged write: its lock holds up writes of its own collection only, an
   const auto other = make(t.w, t.who, "other");
   CHECK_FALSE(t.stage(t.write(upsert(numbered_points(0, 300, "{}"))), 50));
   CHECK(t.largest_entry < 400);
-  CHECK(t.w.one(t.write(upsert(numbered_points(0, 1, "{}")))).message == staged_write_running);
+  CHECK(t.w.one(t.write(upsert(numbered_points(0, 1, "{}")))).reason == failure_reason::staged_write_running);
   CHECK(t.w.one(entry(t.who, other, upsert(numbered_points(0, 1, "{}")))).code == ec::ok);
   t.finish();
   CHECK(t.w.one(t.write(upsert(numbered_points(0, 1, "{}")))).code == ec::not_ready);

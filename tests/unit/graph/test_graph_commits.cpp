@@ -152,7 +152,7 @@ TEST_CASE("graph: a restored one has a new stamp, and is held to the quotas") {
   REQUIRE(restored.code == ec::ok);
   CHECK(contents_of(*w.load().value()) == contents_of(*saved.version));
   check_account_is_exact(w);
-  CHECK(w.run("MATCH (n) SET n.stale = true").message == stale_graph_commit);
+  CHECK(w.run("MATCH (n) SET n.stale = true").reason == failure_reason::stale_graph_commit);
   w.id = restored.collection.value().id;
   CHECK(w.run("MATCH (n) SET n.stale = true").code == ec::not_ready);
 }

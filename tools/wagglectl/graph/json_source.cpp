@@ -14,11 +14,6 @@
 namespace waggle::ctl {
 namespace {
 
-std::string about_record(std::string message) {
-  if (message.starts_with("The body ")) message.replace(0, 9, "it ");
-  return message;
-}
-
 /// APOC begins a record with its kind in `type`. In a flat record, `type` may have those values as well.
 entity_kind apoc_kind(json_value object) {
   const auto type = text_of(object["type"]);
@@ -74,7 +69,7 @@ class json_source final : public graph_source {
         for (const auto& change : parser_.changes()) warn(change);
         read_record(*value);
       } else {
-        reject(about_record(value.error().message));
+        reject("it " + value.error().subject);
       }
       if (!visit(record_)) return false;
     }
@@ -91,7 +86,7 @@ class json_source final : public graph_source {
       in.consume(bytes->size());
     }
     const auto document = parser_.parse(std::string_view(text).substr(text.find('{')));
-    if (!document) return failure(ec::parse_error, about_record(document.error().message));
+    if (!document) return failure(ec::parse_error, "it " + document.error().subject);
     begin_record({&file, 1}, argument_.kind);
     for (const auto& change : parser_.changes()) warn(change);
     std::uint64_t position = 0;

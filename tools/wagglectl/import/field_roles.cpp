@@ -119,6 +119,9 @@ class role_chooser {
 
  private:
   static failure refusal(std::string why) { return {ec::validation_error, std::move(why)}; }
+  static failure listing(std::string why) {
+    return {ec::validation_error, failure_reason::lists_fields, std::move(why)};
+  }
   std::string all_fields() const { return "its " + noun_ + "s are " + name_list(survey_.names()); }
 
   /// The field that has this name in any letter case; the exact spelling wins.
@@ -163,7 +166,7 @@ class role_chooser {
     check(!options_.vector_field.empty() && given_family() == nullptr, options_.vector_field, "--vector-field");
     check(text_given, options_.text_field, "--text-field");
     if (missing.empty()) return {};
-    return refusal((in_json_ ? "The first records have " : "The header has ") + missing + "; the " + noun_ + "s are " +
+    return listing((in_json_ ? "The first records have " : "The header has ") + missing + "; the " + noun_ + "s are " +
                    name_list(survey_.names()));
   }
 
@@ -281,7 +284,7 @@ class role_chooser {
     if (names.size() > 1)
       return refusal("The source has several possible texts: " + name_list(names) + "; choose one with --text-field");
     if (names.empty())
-      return refusal("The source has neither a vector nor a text: " + all_fields() +
+      return listing("The source has neither a vector nor a text: " + all_fields() +
                      "; name one with --text-field or --vector-field" +
                      (in_json_ ? "" : ", or name the columns with --columns if the header is missing"));
     roles_.text = names.front();

@@ -106,11 +106,7 @@ read_event jsonl_reader::read(import_record& out) {
     if (*status == split_status::record) break;
   }
   auto value = parser_.parse(line_);
-  if (!value) {
-    std::string why = value.error().message;
-    if (why.starts_with("The body ")) why.replace(0, 9, "it ");
-    return reject(std::move(why));
-  }
+  if (!value) return reject("it " + value.error().subject);
   if (bare_vectors_ && value->is_array()) return read_vector(*value, out) ? read_event::record : read_event::reject;
   if (!value->is_object()) return reject("it is not a JSON object");
   const auto event = convert(*value, out);

@@ -158,7 +158,7 @@ class path_chooser {
     std::vector<std::string> nested;
     for (const auto& field : paths_.paths())
       if (field.parent != nullptr && field.objects == 0 && !field.repeated) nested.push_back(field.path);
-    if (!nested.empty() && why.message.find("s are '") != std::string::npos)
+    if (!nested.empty() && why.reason == failure_reason::lists_fields)
       why.message += "; the options also take the paths " + name_list(nested);
     return why;
   }
@@ -184,7 +184,7 @@ class path_chooser {
       const auto* field = paths_.find(path);
       if (field == nullptr && fields_.find(path) == nullptr && !fields_.fields().empty())
         return with_paths(failure(
-            ec::validation_error,
+            ec::validation_error, failure_reason::lists_fields,
             "The source has no " + in_quotes(path) + " (--text-field); its fields are " + name_list(fields_.names())));
       if (field != nullptr && !is_kept(*field)) return left_out_text_field(path);
       auto key = field == nullptr ? path : payload_key(*field);

@@ -4,6 +4,7 @@
 
 #include "base/codec.hpp"
 #include "storage/apply/records.hpp"
+#include "storage/format_gate.hpp"
 
 namespace waggle::peer_wire {
 namespace {
@@ -11,6 +12,15 @@ constexpr std::uint8_t version = 2;  ///< 1: without groups
 constexpr std::uint8_t proposal_reply_version = 4;
 
 failure unreadable() { return failure(ec::corrupt_data); }
+
+constexpr char reason_version = 5;
+
+/// What precedes a refusal that has a reason.
+std::string reason_prefix(const result<write_outcome>& outcome) {
+  const auto reason = outcome ? outcome->reason : outcome.error().reason;
+  if (reason == failure_reason::none || !format_gate::allows(format_gate::release_0_4)) return {};
+  return {reason_version, static_cast<char>(reason)};
+}
 
 void write_quota(byte_writer& w, const write_outcome& outcome) {
   const auto& q = *outcome.quota;
@@ -144,7 +154,7 @@ result<std::vector<tenant_id>> read_tenants(std::string_view body) {
 }
 
 std::string write_outcome_of(const result<write_outcome>& outcome) {
-  std::string out;
+  auto out = reason_prefix(outcome);
   byte_writer w(out);
   w.fixed(version);
   w.fixed(static_cast<std::uint8_t>(outcome.has_value()));
@@ -162,7 +172,7 @@ std::string write_outcome_of(const result<write_outcome>& outcome) {
 
 std::string write_proposal_reply(const result<write_outcome>& outcome) {
   if (!outcome) return write_outcome_of(outcome);
-  std::string out;
+  auto out = reason_prefix(outcome);
   byte_writer w(out);
   w.fixed(proposal_reply_version);
   w.text(encode_outcome(*outcome, 0));
@@ -171,7 +181,7 @@ std::string write_proposal_reply(const result<write_outcome>& outcome) {
   return out;
 }
 
-result<write_outcome> read_outcome(std::string_view body) {
+static result<write_outcome> read_without_prefix(std::string_view body) {
   byte_reader r(body);
   const auto written_as = r.fixed<std::uint8_t>();
   if (written_as == proposal_reply_version) return read_proposal_reply(r);
@@ -187,8 +197,23 @@ result<write_outcome> read_outcome(std::string_view body) {
   failure why(code < static_cast<std::uint64_t>(ec::count_) ? static_cast<ec>(code) : ec::internal_error);
   why.retry_after_seconds = static_cast<int>(std::min<std::uint64_t>(r.varint(), 3600));
   why.message = r.text();
+  why.reason = reason_in_released_text(why.message);
   why.details = r.text();
   return r.done() ? why : unreadable();
+}
+
+result<write_outcome> read_outcome(std::string_view body) {
+  if (body.size() < 2 || body[0] != reason_version) return read_without_prefix(body);
+  auto read = read_without_prefix(body.substr(2));
+  const auto sent = static_cast<failure_reason>(body[1]);
+  const auto reason = sent < failure_reason::count_ ? sent : failure_reason::none;
+  if (read) {
+    read->reason = reason;
+    return read;
+  }
+  auto why = read.error();
+  if (why.code != ec::corrupt_data) why.reason = reason;
+  return why;
 }
 
 }  // namespace waggle::peer_wire

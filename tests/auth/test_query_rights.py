@@ -15,3 +15,22 @@ def test_a_query_needs_the_function_of_its_kind(tenants):
     ):
         client = tenants.key_client(owner, permissions=["READ_ONLY"], allowed_functions=functions)
         assert [client.post("/collections/docs/query", body).status for body in bodies] == statuses
+
+
+def test_each_query_of_a_batch_needs_the_function_of_its_kind(tenants):
+    owner = tenants.key_client(tenant_id=new_tenant(), permissions=["ADMIN"])
+    owner.ok("POST", "/collections", {"name": "docs", "dimension": 2})
+    body = {"queries": [{"vector": [1, 0]}, {"text": "honey"}, {"vector": [1, 0], "text": "honey"}]}
+    refused = "FUNCTION_NOT_ALLOWED"
+
+    def send(*functions):
+        client = tenants.key_client(owner, permissions=["READ_ONLY"], allowed_functions=functions)
+        return client.post("/collections/docs/query/batch", body)
+
+    assert send("search", "search_semantic", "search_hybrid").code == refused
+    for more, codes in (
+        ([], [None, refused, refused]),
+        (["search_semantic"], [None, None, refused]),
+        (["search_hybrid"], [None, refused, None]),
+    ):
+        assert [row.get("code") for row in send("batch_search", *more).json()["results"]] == codes

@@ -56,7 +56,7 @@ def test_alpha_weights_a_hybrid_search(ctl, tmp_path):
     source.write_text("sku,text,v0,v1\nnear,bread,1,0\nword,water,0,1\n")
     ctl("import", source, "--collection", "shop", "--create", "--id-field", "sku")
     for alpha, best in (("1", "near"), ("0", "word")):
-        found = ctl("--output", "json", "search", "shop", "[1,0]", "--text", "water", "--hybrid", "--alpha", alpha)
+        found = ctl("--output", "json", "query", "shop", "water", "--vector", "[1,0]", "--alpha", alpha)
         assert json.loads(found)["results"][0]["id"] == best
 
 
@@ -70,5 +70,5 @@ def test_a_named_id_column_must_exist(client, ctl, tmp_path):
     assert "1 records" in ctl(*command)
 
 
-def test_a_word_in_place_of_a_vector_suggests_text(ctl):
-    assert "--text" in ctl("search", "shop", "water", code=2)
+def test_a_vector_in_place_of_the_text_suggests_the_option(ctl):
+    assert "--vector" in ctl("search", "shop", "[1,0]", code=2)

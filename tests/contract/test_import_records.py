@@ -237,6 +237,14 @@ def test_generated_ids_far_into_a_file_overwrite_nothing(importer, kind):
     assert "warning" not in importer.run("second.jsonl")
 
 
+def test_replaced_points_are_counted_far_into_a_file(importer):
+    importer.load("first.jsonl", jsonl(*({"id": n, "vector": [1, -n]} for n in (40, 41, 44))))
+    importer.write("second.jsonl", jsonl(*({"id": n, "vector": [1, n]} for n in range(45))))
+    for words in (["--dry-run"], ["--batch", "42"]):
+        assert "have another text or vector: 3, such as '4" in importer.run("second.jsonl", *words)
+    assert "warning" not in importer.run("second.jsonl")
+
+
 def test_an_edited_file_without_ids_replaces_no_other_text(importer):
     records = [{"text": f"part {n}", "price": n} for n in range(30)]
     importer.load("r.jsonl", jsonl(*records))

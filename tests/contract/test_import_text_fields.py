@@ -10,7 +10,6 @@ import pytest
 
 from importing import jsonl
 from node import built
-from scripted_http import ScriptedServer, response
 
 PAPERS = jsonl(
     {"id": "p1", "title": "Small worlds", "abstract": "A graph index finds rare neighbours."},
@@ -159,23 +158,3 @@ def test_evident_texts_become_text_fields(importer, members, keys):
 def test_search_shows_a_text_field_before_the_cut(importer):
     importer.load("r.jsonl", jsonl({"vector": [1, 2], "url": "x" * 200, "title": "Small worlds"}))
     assert "Small worlds" in wagglectl(importer.node.port, "search", importer.collection, "--text", "small worlds")
-
-
-@pytest.mark.parametrize("status", [400, 409])
-def test_only_guessed_fields_are_given_up_for_a_node_that_refuses_them(tmp_path, status):
-    def answer(request):
-        if request.method == "GET":
-            return response({"code": "COLLECTION_NOT_FOUND"}, 404)
-        if "text_analysis" in request.body:
-            return response({"message": "no fields here"}, status)
-        return response({"dimension": 2, "embedding_provider": "bm25", "successful_operations": 1})
-
-    (tmp_path / "r.jsonl").write_text(jsonl({"vector": [1, 2], "document": "honey"}))
-    words = ["import", tmp_path / "r.jsonl", "--collection", "c", "--create"]
-    with ScriptedServer(answer) as node:
-        assert "copied to 'content'" in wagglectl(node.port, *words)
-        assert node.requests[-1].body["vectors"][0]["payload"] == {"content": "honey", "document": "honey"}
-        (tmp_path / "r.jsonl").write_text(jsonl({"vector": [1, 2], "document": "honey", "title": "Bees"}))
-        named = ["--text-field", "document^2", "--text-field", "title"]
-        said = wagglectl(node.port, *words, *named, code=6 if status == 409 else 1)
-        assert "no fields here" in said

@@ -206,7 +206,7 @@ def test_the_command_line_creates_with_a_provider_and_a_language_and_searches(st
     for _ in ("new", "existing"):
         assert run(*load, "--embedding-provider", "small", "--language", "german").returncode == 0
     assert node.client().ok("GET", "/collections/trees/vectors/a")["vector"] == embedding("die Bäume")
-    assert found("--keyword-only") == ["a"]
+    assert found("--mode", "keyword") == ["a"]
     assert found("--rerank") == ["b", "a"]
     assert run("import", source, "--collection", "words", "--create").returncode == 0
     assert node.client().ok("GET", "/collections/words")["embedding_provider"] == "small"

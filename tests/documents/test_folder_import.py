@@ -65,6 +65,40 @@ def test_a_folder_is_kept_in_sync(files, model):
     files.docs.check_vectors()
 
 
+def test_a_renamed_file_keeps_its_metadata(files):
+    notes, texts = files.folder / "notes", {"a": "Bees dance.", "b": "Ants march.", "c": "Ants march."}
+    for name, text in texts.items():
+        files.write(f"notes/{name}.md", f"---\nkind: note\n---\n{text}")
+    files.sync("notes")
+    for name in texts:
+        files.client.ok("PATCH", files.docs.url(f"notes/{name}.md"), {"metadata": {"acl": [name], "kind": None}})
+    (notes / "old").mkdir()
+    renamings = {"a.md": "dance.md", "b.md": "old/b.md", "c.md": "march.md"}
+    for old, new in renamings.items():
+        (notes / old).rename(notes / new)
+    assert "notes/march.md: several files that are gone had its content" in files.run("notes", "--sync")
+    assert [files.docs.get(f"notes/{name}")["metadata"] for name in renamings.values()] == [
+        {"file_path": "notes/dance.md", "acl": ["a"]},
+        {"file_path": "notes/old/b.md", "acl": ["b"]},
+        {"file_path": "notes/march.md", "kind": "note"},
+    ]
+
+
+def test_sync_renews_the_ttl_of_unchanged_files(files, model):
+    def expiries():
+        return [point["expires_at"] for point in files.points().values()]
+
+    files.docs.create()
+    files.client.ok("POST", "/collections/docs/ttl", {"ttl_secs": 1000})
+    files.fill("notes", 2)
+    files.sync("notes")
+    before = expiries()
+    model.take()
+    files.client.ok("POST", "/collections/docs/ttl", {"ttl_secs": 2000})
+    assert (files.sync("notes"), model.take()) == ([0, 0, 2, 0], [])
+    assert min(expiries()) >= max(before) + 1_000_000
+
+
 def test_a_changed_file_keeps_the_metadata_that_it_did_not_bring(files):
     files.write("notes/a.md", "---\ndraft: true\nkind: a\n---\nBees dance.")
     files.sync("notes")

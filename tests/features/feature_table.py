@@ -107,6 +107,20 @@ def documents(tenant):
     library.check_vectors()
 
 
+def item_results(tenant):
+    yield
+    client, point = tenant.client(), tenant.points(tenant.points_version)[0]
+    path, vector = f"/collections/{tenant.collection}", point["vector"][""]
+    points = [{"id": "short", "vector": vector[1:]}, {"id": point["id"], "vector": vector, "payload": {"new": True}}]
+    written = client.ok("POST", f"{path}/points", {"continue_on_error": True, "points": points})
+    assert [row["status"] for row in written["results"]] == ["error", "ok"]
+    is_new = {"must": [{"key": "new", "match": {"value": True}}]}
+    queries = [{"vector": vector[1:]}, {"vector": vector, "filter": is_new}]
+    failed, found = client.ok("POST", f"{path}/query/batch", {"queries": queries})["results"]
+    assert (failed["code"], [hit["id"] for hit in found["results"]]) == ("DIMENSION_MISMATCH", [str(point["id"])])
+    tenant.write()
+
+
 def quota_of(tenant):
     """Exactly what it holds."""
     return POINTS + ("documents" in tenant.features) + ("reembedding" in tenant.features)
@@ -323,6 +337,7 @@ FEATURES = {
     "quantization": Feature(),
     "on_disk": Feature(on_disk),
     "aliases": Feature(),
+    "item_results": Feature(item_results),
     "key_rotation": Feature(key_rotation, ("encryption",)),
     "split": Feature(split, ("cluster", "split")),
     "crash": Feature(crash),

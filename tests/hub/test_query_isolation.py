@@ -20,7 +20,10 @@ def test_no_mode_or_stage_sees_another_tenant(world):
     def answers(who):
         client = world.client(who)
         bodies = [query | stage for query, stage in itertools.product(QUERIES, STAGES)]
-        return [client.ok("POST", "/collections/docs/query", body)["results"] for body in bodies]
+        alone = [client.ok("POST", "/collections/docs/query", body)["results"] for body in bodies]
+        rows = client.ok("POST", "/collections/docs/query/batch", {"queries": bodies})["results"]
+        assert [row["results"] for row in rows] == alone
+        return alone
 
     write(world.client("acme"), "acme")
     alone = answers("acme")
@@ -39,6 +42,7 @@ def test_no_mode_or_stage_sees_another_tenant(world):
         ("query", QUERIES[0], "search_semantic"),
         ("query", QUERIES[2], "search_hybrid"),
         ("points", {"points": [{"text": "bee"}]}, "batch_insert_texts"),
+        ("points", {"continue_on_error": True, "points": [{"text": "bee"}]}, "batch_insert_texts"),
     ],
 )
 def test_a_key_for_vectors_gains_no_function(world, route, body, function):

@@ -45,9 +45,9 @@ def test_the_rest_is_served_and_the_operator_is_told(node, rows):
     (finding,) = doctor(node, "", "damage")
     assert str(link) in finding["detail"] and "`wagglectl collections lost docs`" in finding["remedy"]
     assert wagglectl(node, "", "collections", "lost", "docs").stdout.split() == names(lost)
-    refused = wagglectl(node, "", "search", "docs", json.dumps(vector))
+    refused = wagglectl(node, "", "query", "docs", "--vector", json.dumps(vector))
     assert refused.returncode == 1 and "--allow-partial" in refused.stderr
-    partial = wagglectl(node, "", "search", "docs", json.dumps(vector), "--allow-partial")
+    partial = wagglectl(node, "", "query", "docs", "--vector", json.dumps(vector), "--allow-partial")
     assert len(partial.stdout.splitlines()) == 11 and "not searched" in partial.stderr
 
     client.ok("POST", f"{POINTS}/delete", {"filter": {"must": [{"key": "n", "match": {"value": lost[0]}}]}})

@@ -104,6 +104,8 @@ def test_a_batch_whose_items_all_fail_is_audited_as_failed(tenants, owner):
         ("/insert_vectors", {"collection": "docs", "vectors": [short, fine, short]}, (200, "ok", None)),
         ("/batch_update", {"collection": "docs", "updates": [short]}, mismatch),
         ("/batch_search", {"collection": "docs", "queries": [{"vector": [1]}]}, mismatch),
+        ("/collections/docs/query/batch", {"queries": [{"vector": [1]}]}, mismatch),
+        ("/collections/docs/points", {"continue_on_error": True, "points": [short]}, mismatch),
         ("/batch_delete", {"collection": "docs", "ids": ["absent"]}, missing),
         ("/vectorizer/batch_delete", {"collection": "docs", "ids": ["absent"]}, missing),
         ("/collections/docs/vectors/move", {"destination": "other", "ids": ["absent"]}, missing),

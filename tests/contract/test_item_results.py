@@ -29,7 +29,9 @@ def test_a_retry_repeats_the_results_and_writes_nothing_more(deployment):
     name = deployment.create()
     points = [{"vector": [1, n]} if n % 3 else {"id": n, "vector": [n]} for n in range(12)]
     body, headers = {"continue_on_error": True, "points": points}, {"X-Waggle-Request-Id": str(uuid.uuid4())}
-    first, again = (deployment.client.post(f"/collections/{name}/points", body, headers=headers).json() for _ in range(2))
+    first, again = (
+        deployment.client.post(f"/collections/{name}/points", body, headers=headers).json() for _ in range(2)
+    )
     assert first["results"] == again["results"]
     assert [row["id"] for row in first["results"] if row["status"] == "error"] == ["0", "3", "6", "9"]
     assert set(deployment.points(name)) == {row["id"] for row in first["results"] if row["status"] == "ok"}

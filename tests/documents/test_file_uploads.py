@@ -53,6 +53,20 @@ def test_headings_are_found_with_any_line_end(docs, end):
     assert [hit["payload"]["heading"] for hit in docs.points()] == ["Hive", "Hive > Wax"]
 
 
+def test_a_put_can_refuse_to_replace_other_content(docs):
+    def statuses(text, replace):
+        document = docs.client.put(f"{docs.url('a')}?replace={replace}", {"text": text})
+        return document.status, put(docs, "a.md", text, replace=replace).status
+
+    assert statuses("Bees.", "false") == statuses("Bees.", "false") == (200, 200)
+    assert statuses("Ants.", "false") == (409, 409)
+    docs.wait()
+    assert docs.texts() == {"a": "Bees.", "a.md": "Bees."}
+    assert statuses("Ants.", "true") == (200, 200)
+    docs.wait()
+    assert docs.texts() == {"a": "Ants.", "a.md": "Ants."}
+
+
 def test_a_pdf_becomes_a_document_with_pages(docs, model):
     answer = put(docs, "guides/hive.PDF", MANUAL, source="console", metadata='{"team": "field"}').json()
     assert answer == {"id": "guides/hive.PDF", "status": "pending", "changed": True, "chunks": 2, "chunks_to_embed": 2}

@@ -53,9 +53,8 @@ class reader {
   outcome<hits> search(const users_collection& collection, const std::string& vector) {
     std::string body;
     json_writer w(body);
-    w.begin_object().member_raw("vector", vector).member("limit", neighbours).key("params").begin_object().member("exact", true).end_object();
-    w.end_object();
-    const auto root = api_.post(target(collection, "/search"), std::move(body));
+    w.begin_object().member_raw("vector", vector).member("limit", neighbours).member("exact", true).member("with_payload", false).end_object();
+    const auto root = api_.post(target(collection, "/query"), std::move(body));
     if (!root) return root.error();
     hits found;
     if (const auto list = (*root)["results"]; list.is_array())

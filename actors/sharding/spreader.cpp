@@ -114,7 +114,7 @@ spreader::reply<void> spreader::fence(const collection_record& of, spread_step::
     auto& call = calls.emplace_back(call_to(kind::step, of, s));
     spread_step step{what, call.shard};
     step.seq = attempt.value;
-    if (work && work->snapshots) step.snapshots = work->snapshots->digest();
+    if (work) step.snapshots = work->snapshots.digest();
     call.body = encode_step(step).step;
   }
   const auto replies = co_await calls_.call_all(std::move(calls), in_time());

@@ -7,7 +7,6 @@
 #include "actors/transfer/collection_copier.hpp"
 #include "actors/transfer/long_steps.hpp"
 #include "actors/transfer/migration_source.hpp"
-#include "actors/transfer/named_copy.hpp"
 #include "actors/transfer/source_removal.hpp"
 #include "storage/apply/account.hpp"
 #include "storage/apply/preconditions.hpp"
@@ -49,19 +48,6 @@ collection_copier::reply<void> record_move(const collection_copier::employer& by
   co_return co_await by.write_down(move);
 }
 
-/// Whether a named copy that has failed so is dropped and copied anew. It stays for a retry that can succeed, because
-/// its points have been metered.
-bool calls_for_new_copy(const result<void>& completed) {
-  return !completed && !is_about_the_node(completed.error().code) && completed.error().code != ec::conflict;
-}
-
-result<void> check_unwritten(const kv_store& kv, const tenant_context& owner, const stored_collection& seen) {
-  const auto now = measure_stored(kv, owner, seen.record.id);
-  if (!now) return now.error();
-  if (now->last_seqs == seen.last_seqs && now->record.updated_ms == seen.record.updated_ms) return {};
-  return failure(ec::conflict, "The collection was written to while it was copied; retry");
-}
-
 }  // namespace
 
 collection_copier::reply<void> collection_copier::copy_stored(std::optional<std::uint64_t> written,
@@ -90,8 +76,8 @@ collection_copier::reply<void> collection_copier::migrate(std::string plan, coll
     const auto named = co_await is_in_place(move);
     if (!named) co_return named.error();
     if (*named) co_return result<void>();
-  } else if (*begun && (*begun)->config.name != label) {
-    if (!move.digest.empty()) co_return result<void>();
+  } else if (*begun) {
+    if ((*begun)->config.name != label && !move.digest.empty()) co_return result<void>();
     if (const auto dropped = co_await drop_copy(plan, move); !dropped) co_return dropped;
   }
 
@@ -103,20 +89,6 @@ collection_copier::reply<void> collection_copier::migrate(std::string plan, coll
   // Taken first, so that `finish` keeps a source that has anything the copy may lack.
   const auto digest = co_await migration_digest(node_, job_, from_, source->record);
   if (!digest) co_return digest.error();
-  if (*begun && (*begun)->config.name == label) {
-    named_copy partial(node_, entries_, job_, to_, **begun);
-    move.copy = (*begun)->id;
-    result<void> done = failure(ec::precondition_failed);
-    if (partial.can_become(source->record)) done = co_await partial.complete(from_, source->record);
-    if (done) {
-      move.points = source->points;
-      move.digest = *digest;
-      done = co_await by.write_down(move);
-    }
-    if (done) done = co_await partial.rename(move.name, source->record);
-    if (!calls_for_new_copy(done)) co_return done;
-    if (const auto dropped = co_await drop_copy(plan, move); !dropped) co_return dropped;
-  }
   employer recorder = by;
   recorder.write_down = [&by, &digest](collection_move now) {
     if (!now.digest.empty()) now.digest = *digest;
@@ -135,25 +107,10 @@ collection_copier::reply<void> collection_copier::change_owner(collection_move& 
   const auto source = co_await run_blocking(node_.rt, measure);
   const source_removal removal{node_, entries_, job_, by.archive, from_, from_.tenant()};
   if (const auto kept = co_await removal.keep_snapshots(move.name); !kept) co_return kept.error();
-  auto find = [&] { return find_stored(node_.kv, to_, label); };
-  const auto begun = co_await run_blocking(node_.rt, find);
-  if (!begun) co_return begun.error();
-  result<void> given = failure(ec::precondition_failed);
-  if (source && *begun) {
-    named_copy partial(node_, entries_, job_, to_, **begun);
-    move.copy = (*begun)->id;
-    if (partial.can_become(source->record)) given = co_await partial.complete(from_, source->record);
-    auto check = [&] { return check_unwritten(node_.kv, from_, *source); };
-    if (given) given = co_await run_blocking(node_.rt, check);
-    if (given) given = co_await partial.rename(move.name, source->record);
-    if (!given && !calls_for_new_copy(given)) co_return given;
-  }
-  if (!given) {
-    // What an interrupted attempt has left is older than what was written since.
-    if (const auto cleared = co_await drop_copy(plan, move); !cleared) co_return cleared;
-    if (!source) co_return source.error();
-    given = co_await copy_stored(source->last_seqs, *source, move, by, label);
-  }
+  // What an interrupted attempt has left is older than what was written since.
+  if (const auto cleared = co_await drop_copy(plan, move); !cleared) co_return cleared;
+  if (!source) co_return source.error();
+  auto given = co_await copy_stored(source->last_seqs, *source, move, by, label);
   if (given) {
     const auto dropped = co_await removal.remove(source->record, source->last_seqs);
     if (dropped) co_return given;

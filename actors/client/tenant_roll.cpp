@@ -74,7 +74,7 @@ tenant_roll::reply<tenant_roll::held_collections> tenant_roll::reported(tenant_i
   const auto from = account.reported.position, to = account.reporting ? account.reporting->position : from;
   auto work = [&kv = kv_, tenant, from, to]() -> result<held_collections> {
     const write_overlay store(kv);
-    auto before = reported_at(store, tenant, from, false), now = reported_at(store, tenant, to, true);
+    auto before = reported_at(store, tenant, from), now = reported_at(store, tenant, to);
     if (!before || !now) return before ? now.error() : before.error();
     return held_collections{std::move(*before), std::move(*now)};
   };
@@ -98,7 +98,7 @@ tenant_roll::reply<tenant_roll::idle_page> tenant_roll::idle_of(chosen which, st
       const auto& at = account.reported;
       const bool idle = at.position > 0 && at.position == account.now.position && !account.reporting && at.time_ms < before_ms;
       if (tenant.is_nil() || !idle || (which && !which(tenant))) return true;
-      auto held = reported_at(store, tenant, at.position, false);
+      auto held = reported_at(store, tenant, at.position);
       if (!held) {
         bad = held.error();
         return false;

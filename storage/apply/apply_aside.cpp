@@ -15,7 +15,7 @@ result<void> state_machine::runner::operator()(const build_aside_op& op) {
   const auto id = collection_id(++tenant_->last_collection.value);
   collection_record record{entry_.owner, id, op.config, entry_.time_ms, entry_.time_ms, {}};
   record.config.name.clear();
-  tx_.overlay.put(meta, keys_.aside_record(id), encode_collection(record));
+  store_collection(keys_.aside_record(id), record);
   out_.collection = std::move(record);
   return {};
 }

@@ -30,12 +30,16 @@ result<void> state_machine::runner::name_taken(const std::string& name, bool& ta
   return {};
 }
 
-void state_machine::runner::put_collection(collection_record record) {
-  const auto key = keys_.collection_record(record.id);
-  keep_collection(record.id);
-  if (record.spread) ++record.spread->revision;
+void state_machine::runner::store_collection(const std::string& key, collection_record& record) {
+  record.in_current_format = entry_.in_current_format;
   tx_.overlay.put(meta, key, encode_collection(record));
   machine_.collections_.erase(key);
+}
+
+void state_machine::runner::put_collection(collection_record record) {
+  keep_collection(record.id);
+  if (record.spread) ++record.spread->revision;
+  store_collection(keys_.collection_record(record.id), record);
   tx_.catalog.push_back({record, false});
   out_.collection = std::move(record);
 }

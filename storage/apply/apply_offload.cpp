@@ -117,9 +117,7 @@ result<void> state_machine::runner::change_tier(collection_id collection, std::s
   ++record.tier_changes;
   tx_.overlay.put(kv_family::points, keys_.tier(collection), encode_tier(record.tier_changes, descriptor));
   // Not by `put_collection`: neither the history nor a usage report has anything to learn.
-  const auto key = keys_.collection_record(collection);
-  tx_.overlay.put(kv_family::meta, key, encode_collection(record));
-  machine_.collections_.erase(key);
+  store_collection(keys_.collection_record(collection), record);
   tx_.catalog.push_back({std::move(record), false});
   return {};
 }

@@ -292,6 +292,7 @@ result<void> state_machine::runner::drop_shard(collection_id id) {
   tx_.overlay.erase(meta, keys_.shard_fence(id));
   tenant_->last_collection = std::max(tenant_->last_collection, id);
   ++tenant_->now.position;  // so that this is written
+  tenant_->in_current_format = entry_.in_current_format;
   tx_.overlay.erase(meta, keys_.shard_account(id));
   const auto record = machine_.find_collection(tx_, entry_.owner, id);
   if (!record) return record.error();

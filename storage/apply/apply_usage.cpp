@@ -55,6 +55,7 @@ void state_machine::runner::settle(bool catalog) {
   // What is kept of the past is known by its position.
   if (!(account.total == before) || catalog || !tx_.history.empty()) {
     ++account.position;
+    tenant_->in_current_format = entry_.in_current_format;
     account.time_ms = entry_.time_ms;
   }
   // HiveHub's last word stays with the tenant, also when it is that there are no limits.
@@ -96,6 +97,7 @@ result<void> state_machine::runner::operator()(const count_reads_op& op) {
     record.now.total.bytes_out += line.bytes_out;
     record.now.total.models += line.models;
     ++record.now.position;
+    record.in_current_format = entry_.in_current_format;
     record.now.time_ms = entry_.time_ms;
     if (record.month != month) record.month_requests = 0;
     record.month = month;

@@ -65,6 +65,7 @@ struct collection_record {
   std::optional<spread_place> spread{};
   std::optional<snapshot_task> task{};  ///< never with `spread`: the shards have their own
   std::uint64_t tier_changes = 0;       ///< how often its points have left the store or returned
+  bool in_current_format = false;       ///< as the last entry that wrote it
   schema_cell parsed{};                 ///< not stored
 };
 inline constexpr std::size_t collection_aliases_max = 1000;

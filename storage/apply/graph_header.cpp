@@ -5,7 +5,6 @@
 
 #include "base/json.hpp"
 #include "base/text_out.hpp"
-#include "storage/format_gate.hpp"
 
 namespace waggle {
 namespace {
@@ -26,11 +25,9 @@ constexpr std::array<std::pair<std::string_view, std::uint64_t graph_header::*>,
 std::string encode_graph_header(const graph_header& header) {
   std::string out;
   json_writer w(out);
-  const bool is_newest = format_gate::allows(format_gate::release_0_3) || header.embeddings != 0;
-  w.begin_object().member("version", is_newest ? graph_format_version : 1);
+  w.begin_object().member("version", graph_format_version);
   for (const auto& [name, member] : header_members) w.member(name, header.*member);
-  if (is_newest) w.member("embeddings", header.embeddings);
-  w.end_object();
+  w.member("embeddings", header.embeddings).end_object();
   return out;
 }
 

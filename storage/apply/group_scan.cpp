@@ -5,7 +5,6 @@
 #include "storage/apply/home_group.hpp"
 #include "storage/apply/keyspace.hpp"
 #include "storage/apply/residence.hpp"
-#include "storage/format_gate.hpp"
 #include "storage/kv/lost_record_transfer.hpp"
 #include "storage/kv/quarantined_records.hpp"
 #include "storage/kv/value_reference.hpp"
@@ -24,9 +23,8 @@ bool is_forgotten_in_time(kv_family family, std::string_view key) {
 }
 
 result<void> scan(const kv_store& kv, const kv_snapshot* at, kv_family family, std::string_view after, group_id group, group_hash groups,
-                  bool with_released, bool with_lost, kv_store::visitor visit) {
-  const lost_vectors_as_references carried;  // also without `with_lost`: the scan touches keys of other groups
-  std::optional<tenant_id> has_lost;
+                  bool with_released, kv_store::visitor visit) {
+  const lost_vectors_as_references carried;
   std::string buffer;
   const auto tenants = residences::read(kv, at, group);
   if (!tenants) return tenants.error();
@@ -39,11 +37,9 @@ result<void> scan(const kv_store& kv, const kv_snapshot* at, kv_family family, s
         behind_others = std::move(place.behind);
         return false;
       }
-      if (!with_lost && is_value_reference(family, key, value)) has_lost = tenant_keyspace::owner_of(key);
-      return !has_lost && (is_own_business(family, key) || visit(key, portable_value(family, key, value, buffer)));
+      return is_own_business(family, key) || visit(key, portable_value(family, key, value, buffer));
     };
     if (auto scanned = kv.scan(family, begin, "", look, at); !scanned) return scanned;
-    if (has_lost) return format_gate::not_finalized("Replicating the lost vectors of tenant " + to_string(*has_lost));
     others = !behind_others.empty();
     begin = std::move(behind_others);
   }
@@ -53,14 +49,14 @@ result<void> scan(const kv_store& kv, const kv_snapshot* at, kv_family family, s
 
 result<void> scan_group(const kv_store& kv, const kv_snapshot* at, kv_family family, std::string_view after, group_id group,
                         group_hash groups, kv_store::visitor visit) {
-  return scan(kv, at, family, after, group, groups, true, format_gate::allows(format_gate::release_0_3), visit);
+  return scan(kv, at, family, after, group, groups, true, visit);
 }
 
 result<state_digest> digest_of_group(const kv_store& kv, const kv_snapshot* at, group_id group, group_hash groups,
                                      const std::function<bool()>& give_up, std::string* lost) {
   constexpr std::size_t block_bytes = 1u << 20;
   state_digest so_far{};
-  std::string block;
+  std::string block, lost_keys;
   const auto close_block = [&] {
     block.append(so_far.begin(), so_far.end());
     so_far = sha256(block);
@@ -70,9 +66,9 @@ result<state_digest> digest_of_group(const kv_store& kv, const kv_snapshot* at, 
     bool given_up = false;
     const auto take = [&](std::string_view key, std::string_view value) {
       if (is_forgotten_in_time(family, key)) return true;
-      if (lost && is_value_reference(family, key, value)) {
-        const auto keys = sha256(lost->append(key));
-        lost->assign(keys.begin(), keys.end());
+      if (is_value_reference(family, key, value)) {
+        const auto keys = sha256(lost_keys.append(key));
+        lost_keys.assign(keys.begin(), keys.end());
         value = "";
       }
       byte_writer w(block);
@@ -83,10 +79,11 @@ result<state_digest> digest_of_group(const kv_store& kv, const kv_snapshot* at, 
       given_up = give_up();
       return !given_up;
     };
-    if (auto scanned = scan(kv, at, family, "", group, groups, false, lost != nullptr, take); !scanned) return scanned.error();
+    if (auto scanned = scan(kv, at, family, "", group, groups, false, take); !scanned) return scanned.error();
     if (given_up || give_up()) return failure(ec::shutting_down);
     close_block();
   }
+  if (lost != nullptr) *lost = std::move(lost_keys);
   return so_far;
 }
 

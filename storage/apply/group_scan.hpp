@@ -10,13 +10,13 @@ namespace waggle {
 
 /// In order, from the first key behind `after` ("": all of them), of family `points` or `meta`. Without what is each node's own business: which
 /// files a shard has. For a copy: with tenants that the group has released, and may get back. A record with lost vectors comes as a
-/// quarantined one, or fails the scan until the upgrade is finalized.
+/// quarantined one.
 result<void> scan_group(const kv_store& kv, const kv_snapshot* at, kv_family family, std::string_view after, group_id group,
                         group_hash groups, kv_store::visitor visit);
 
 using state_digest = std::array<std::uint8_t, 32>;
 /// Replicas have the same one after the same entry. SHUTTING_DOWN: it was given up.
-/// With `lost`, records with lost vectors count only by their keys, of which it gets a hash ("": none); without, they fail it.
+/// Records with lost vectors count only by their keys, of which `lost` gets a hash ("": none).
 result<state_digest> digest_of_group(const kv_store& kv, const kv_snapshot* at, group_id group, group_hash groups,
                                      const std::function<bool()>& give_up, std::string* lost = nullptr);
 

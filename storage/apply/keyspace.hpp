@@ -41,9 +41,6 @@ class tenant_keyspace {
   std::string collection_record(collection_id c) const { return key(collection_id{}, shard_id{}, 'C', be64(c.value)); }
   /// Of one that is being built, and has no name.
   std::string aside_record(collection_id c) const { return key(collection_id{}, shard_id{}, 'H', be64(c.value)); }
-  /// What its collections held at the last report; `on_its_way`: at the one that HiveHub has not got. Of an earlier version: now
-  /// tenant_route::reported_key.
-  std::string reported_record(bool on_its_way) const { return key(collection_id{}, shard_id{}, on_its_way ? 'U' : 'u', {}); }
   std::string name_record(std::string_view name) const { return key(collection_id{}, shard_id{}, 'n', name); }
   /// Of a collection that is spread over groups, by its first shard; of one such shard, in its annex.
   std::string spread_record(collection_id first) const { return key(collection_id{}, shard_id{}, 'W', be64(first.value)); }

@@ -4,6 +4,8 @@
 #include "base/names.hpp"
 #include "base/uuid.hpp"
 #include "storage/apply/bucket_object_codec.hpp"
+#include "storage/apply/record_fields.hpp"
+#include "storage/apply/release_0_3.hpp"
 #include "storage/log/entry_codec.hpp"
 #include "storage/vector_codec.hpp"
 
@@ -11,10 +13,8 @@ namespace waggle {
 namespace {
 constexpr std::uint8_t version = 1;
 constexpr std::uint8_t expiring_version = 2;  // of points that have an end, and of what counts them
-// 3 for one that is not spread, 2 if it has no aliases, notes and end of its points either, as earlier versions read them.
-constexpr std::uint8_t collection_version_with_spread = 4;
-constexpr std::uint8_t collection_version_with_task = 5;
-constexpr std::uint8_t collection_version_with_tier = 6;
+constexpr std::uint8_t collection_record_version = 7;
+constexpr std::uint8_t collection_version_with_spread = 4, collection_version_with_task = 5, collection_prefix_with_tier = 6;
 constexpr std::uint8_t indexed_snapshot_version = 2;
 constexpr std::uint8_t point_version_with_vectors = 3;
 
@@ -99,37 +99,39 @@ bool has_ended(std::string_view bytes, std::int64_t now_ms) {
   return expires_ms != 0 && expires_ms <= now_ms;
 }
 
+namespace {
+void collection_fields(auto io, auto& record, std::uint8_t in_version, auto put_config) {
+  const auto implied_by = [&](std::uint8_t old) { return in_version == collection_record_version ? std::nullopt : std::optional(in_version == old); };
+  io.nested(record.owner.bytes, put, get_uuid);
+  io.fixed(record.id.value);
+  io.nested(record.config, put_config, decode_config);
+  io.fixed(record.created_ms, record.updated_ms);
+  if (in_version >= 2) io.nested(record.uuid, put, get_uuid);
+  if (in_version < 3) return;
+  io.list(record.aliases, [&](auto& alias) { io.text(alias); });
+  io.text(record.notes);
+  io.varint(record.ttl_seconds);
+  if (io.optional(record.task, implied_by(collection_version_with_task))) {
+    io.byte(record.task->kind);
+    io.text(record.task->snapshot);
+    io.fixed(record.task->as_of_ms);
+    io.varint(record.task->position);
+    io.repeat(record.task->last_seqs, record.config.shard_count, [&](auto& seq) { io.varint(seq.value); });
+  }
+  if (io.optional(record.spread, implied_by(collection_version_with_spread))) {
+    io.varint(record.spread->first.value, record.spread->revision);
+    io.repeat(record.spread->groups, record.config.shard_count, [&](auto& group) { io.varint(group.value); });
+  }
+  if (in_version == collection_record_version) io.varint(record.tier_changes);
+}
+}  // namespace
+
 std::string encode_collection(const collection_record& record) {
   std::string out;
   byte_writer w(out);
-  if (record.tier_changes != 0) {
-    w.fixed(collection_version_with_tier);
-    w.varint(record.tier_changes);
-  }
-  const bool plain = record.aliases.empty() && record.notes.empty() && record.ttl_seconds == 0 && !record.spread && !record.task;
-  w.fixed<std::uint8_t>(plain ? 2 : record.task ? collection_version_with_task : record.spread ? collection_version_with_spread : 3);
-  w.raw({reinterpret_cast<const char*>(record.owner.bytes.data()), 16});
-  w.fixed(record.id.value);
-  encode_config(out, record.config);
-  w.fixed(record.created_ms);
-  w.fixed(record.updated_ms);
-  put(w, record.uuid);
-  if (plain) return out;
-  w.varint(record.aliases.size());
-  for (const auto& alias : record.aliases) w.text(alias);
-  w.text(record.notes);
-  w.varint(record.ttl_seconds);
-  if (record.task) {
-    w.fixed(static_cast<std::uint8_t>(record.task->kind));
-    w.text(record.task->snapshot);
-    w.fixed(record.task->as_of_ms);
-    w.varint(record.task->position);
-    for (const auto seq : record.task->last_seqs) w.varint(seq.value);
-  }
-  if (!record.spread) return out;
-  w.varint(record.spread->first.value);
-  w.varint(record.spread->revision);
-  for (const auto group : record.spread->groups) w.varint(group.value);
+  const auto written = record.in_current_format ? collection_record_version : release_0_3::begin_record(w, record);
+  w.fixed(written);
+  collection_fields(field_writer{w}, record, written, [&out](byte_writer&, const auto& config) { encode_config(out, config); });
   return out;
 }
 
@@ -137,38 +139,15 @@ result<collection_record> decode_collection(std::string_view bytes) {
   byte_reader r(bytes);
   auto found = r.fixed<std::uint8_t>();
   collection_record record;
-  if (found == collection_version_with_tier) {
+  record.in_current_format = found == collection_record_version;
+  if (found == collection_prefix_with_tier) {
     record.tier_changes = r.varint();
     found = r.fixed<std::uint8_t>();
   }
-  if (found < 1 || found > collection_version_with_task) return corrupt("collection version");
-  if (const auto owner = r.raw(16); owner.size() == 16) std::memcpy(record.owner.bytes.data(), owner.data(), 16);
-  record.id = collection_id(r.fixed<std::uint64_t>());
-  record.config = decode_config(r);
-  record.created_ms = r.fixed<std::int64_t>();
-  record.updated_ms = r.fixed<std::int64_t>();
-  record.uuid = found == 1 ? collection_uuid(record.owner, record.config.name) : get_uuid(r);
-  if (found >= 3) {
-    for (auto n = r.varint(); n > 0 && r.ok(); --n) record.aliases.emplace_back(r.text());
-    record.notes = r.text();
-    record.ttl_seconds = r.varint();
-  }
-  if (found == collection_version_with_task) {
-    auto& task = record.task.emplace();
-    task.kind = static_cast<task_kind>(r.fixed<std::uint8_t>());
-    if (task.kind > task_kind::writing) r.fail();
-    task.snapshot = r.text();
-    task.as_of_ms = r.fixed<std::int64_t>();
-    task.position = r.varint();
-    while (task.last_seqs.size() < record.config.shard_count && r.ok()) task.last_seqs.emplace_back(r.varint());
-  }
-  if (found == collection_version_with_spread) {
-    auto& place = record.spread.emplace();
-    place.first = collection_id(r.varint());
-    place.revision = r.varint();
-    while (place.groups.size() < record.config.shard_count && r.ok()) place.groups.emplace_back(static_cast<std::uint32_t>(r.varint()));
-  }
-  if (!r.done()) return corrupt("collection");
+  if (!record.in_current_format && (found < 1 || found > collection_version_with_task)) return corrupt("collection version");
+  collection_fields(field_reader{r}, record, found, nullptr);
+  if (!r.done() || (record.task && record.task->kind > task_kind::writing)) return corrupt("collection");
+  if (found == 1) record.uuid = collection_uuid(record.owner, record.config.name);
   return record;
 }
 
@@ -197,65 +176,61 @@ result<shard_counters> decode_counters(std::string_view bytes) {
 }
 
 namespace {
-constexpr std::uint8_t tenant_version = 3;
+constexpr std::uint8_t tenant_version = 11;
 constexpr std::uint8_t expiring_tenant_version = 4;  // says no more than that by its number
-constexpr std::uint8_t tenant_version_with_backups = 5;
-constexpr std::uint8_t tenant_version_with_annexes = 6;
-constexpr std::uint8_t tenant_version_with_models = 7;
-constexpr std::uint8_t tenant_version_with_graph = 8;
-constexpr std::uint8_t tenant_version_with_work = 9;
-constexpr std::uint8_t tenant_version_with_objects = 10;
+constexpr std::uint8_t tenant_version_with_backups = 5, tenant_version_with_annexes = 6, tenant_version_with_models = 7;
+constexpr std::uint8_t tenant_version_with_graph = 8, tenant_version_with_work = 9, tenant_prefix_with_objects = 10;
+constexpr std::uint8_t mark_version = tenant_version_with_work;
 
-template <class Counters, class Each>
-void each_counter(Counters& u, std::uint8_t record_version, Each each) {
-  for (auto* v : {&u.vectors_inserted, &u.vectors_deleted, &u.storage_added, &u.storage_freed, &u.search_count,
-                  &u.collections_created, &u.collections_deleted, &u.api_requests})
-    each(*v);
-  if (record_version >= 3)
-    for (auto* v : {&u.cpu_us, &u.bytes_in, &u.bytes_out}) each(*v);
-  if (record_version >= tenant_version_with_models)
-    for (const auto& counter : model_counters) each(u.models.*counter.value);
-  if (record_version >= tenant_version_with_work) each(u.total_cpu_us);
-}
-void put(byte_writer& w, const usage_mark& m, std::uint8_t record_version) {
-  w.varint(m.position);
-  w.fixed(m.time_ms);
-  each_counter(m.total, record_version, [&](std::uint64_t v) { w.varint(v); });
-  for (const auto v : {m.collections, m.points, m.bytes}) w.varint(v);
-  if (record_version >= tenant_version_with_graph)
-    for (const auto v : {m.graph.nodes, m.graph.relationships, m.graph.bytes}) w.varint(v);
-}
-usage_mark get_mark(byte_reader& r, std::uint8_t record_version) {
-  usage_mark m;
-  m.position = r.varint();
-  m.time_ms = r.fixed<std::int64_t>();
-  each_counter(m.total, record_version, [&](std::uint64_t& v) { v = r.varint(); });
-  for (auto* v : {&m.collections, &m.points, &m.bytes}) *v = r.varint();
-  if (record_version >= tenant_version_with_graph)
-    for (auto* v : {&m.graph.nodes, &m.graph.relationships, &m.graph.bytes}) *v = r.varint();
-  return m;
+void mark_fields(auto io, auto& mark, std::uint8_t in_version) {
+  auto& used = mark.total;
+  io.varint(mark.position);
+  io.fixed(mark.time_ms);
+  io.varint(used.vectors_inserted, used.vectors_deleted, used.storage_added, used.storage_freed, used.search_count,
+            used.collections_created, used.collections_deleted, used.api_requests);
+  if (in_version >= 3) io.varint(used.cpu_us, used.bytes_in, used.bytes_out);
+  if (in_version >= tenant_version_with_models)
+    for (const auto& counter : model_counters) io.varint(used.models.*counter.value);
+  if (in_version >= tenant_version_with_work) io.varint(used.total_cpu_us);
+  io.varint(mark.collections, mark.points, mark.bytes);
+  if (in_version >= tenant_version_with_graph) io.varint(mark.graph.nodes, mark.graph.relationships, mark.graph.bytes);
 }
 
-bool tells_of_graph(const tenant_record& record) {
-  return record.graph_stamp != 0 || record.limits.graph != graph_limits{} || record.now.graph.bytes > 0 || record.reported.graph.bytes > 0 ||
-         (record.reporting && record.reporting->graph.bytes > 0);
+void tenant_fields(auto io, auto& record, std::uint8_t in_version) {
+  io.fixed(record.last_collection.value);
+  if (in_version == 1) return io.fixed(record.now.collections);
+  mark_fields(io, record.now, in_version);
+  io.fixed(record.month);
+  io.varint(record.month_requests);
+  io.nested(record.limits, encode_limits, in_version == 2 ? decode_limits_alone : decode_limits);
+  if (in_version == 2) io.fixed(record.limits.said_ms);
+  mark_fields(io, record.reported, in_version);
+  if (io.optional(record.reporting)) mark_fields(io, *record.reporting, in_version);
+  if (in_version < tenant_version_with_backups) return;
+  io.byte(record.expires);
+  io.varint(record.backup_bytes);
+  if (in_version >= tenant_version_with_annexes) io.varint(record.annexes, record.leased.points, record.leased.bytes);
+  if (in_version < tenant_version_with_graph) return;
+  io.fixed(record.graph_stamp);
+  io.nested(record.limits.graph, encode_graph_limits, decode_graph_limits);
+  if (in_version == tenant_version) io.nested(record.objects, write_objects, read_objects);
 }
 }  // namespace
 
 std::string encode_mark(const usage_mark& mark) {
   std::string out;
   byte_writer w(out);
-  const auto written = mark.total.total_cpu_us > 0 ? tenant_version_with_work : mark.graph.bytes > 0 ? tenant_version_with_graph : mark.total.models.any() ? tenant_version_with_models : tenant_version;
-  w.fixed(written);
-  put(w, mark, written);
+  w.fixed(mark_version);
+  mark_fields(field_writer{w}, mark, mark_version);
   return out;
 }
 
 result<usage_mark> decode_mark(std::string_view bytes) {
   byte_reader r(bytes);
   const auto found = r.fixed<std::uint8_t>();
-  if (found != tenant_version && (found < tenant_version_with_models || found > tenant_version_with_work)) return corrupt("usage mark version");
-  const auto mark = get_mark(r, found);
+  if (found != 3 && (found < tenant_version_with_models || found > mark_version)) return corrupt("usage mark version");
+  usage_mark mark;
+  mark_fields(field_reader{r}, mark, found);
   if (!r.done()) return corrupt("usage mark");
   return mark;
 }
@@ -263,76 +238,26 @@ result<usage_mark> decode_mark(std::string_view bytes) {
 std::string encode_tenant(const tenant_record& record) {
   std::string out;
   byte_writer w(out);
-  if (!record.objects.empty()) {
-    w.fixed(tenant_version_with_objects);
-    write_objects(w, record.objects);
-  }
-  // The other marks are older, and counters only grow.
-  const auto written = record.now.total.total_cpu_us > 0 ? tenant_version_with_work
-                       : tells_of_graph(record)    ? tenant_version_with_graph
-                       : record.now.total.models.any() ? tenant_version_with_models
-                       : record.annexes != 0     ? tenant_version_with_annexes
-                       : record.backup_bytes > 0 ? tenant_version_with_backups
-                       : record.expires          ? expiring_tenant_version
-                                                 : tenant_version;
+  const auto written = record.in_current_format ? tenant_version : release_0_3::begin_record(w, record);
   w.fixed(written);
-  w.fixed(record.last_collection.value);
-  put(w, record.now, written);
-  w.fixed(record.month);
-  w.varint(record.month_requests);
-  encode_limits(w, record.limits);
-  put(w, record.reported, written);
-  w.fixed(static_cast<std::uint8_t>(record.reporting.has_value()));
-  if (record.reporting) put(w, *record.reporting, written);
-  if (written >= tenant_version_with_backups) {
-    w.fixed(static_cast<std::uint8_t>(record.expires));
-    w.varint(record.backup_bytes);
-  }
-  if (written >= tenant_version_with_annexes)
-    for (const auto n : {record.annexes, record.leased.points, record.leased.bytes}) w.varint(n);
-  if (written >= tenant_version_with_graph) {
-    w.fixed(record.graph_stamp);
-    encode_graph_limits(w, record.limits.graph);
-  }
+  tenant_fields(field_writer{w}, record, written);
   return out;
 }
 
 result<decoded_tenant> decode_tenant(std::string_view bytes) {
   byte_reader r(bytes);
   auto found = r.fixed<std::uint8_t>();
-  decoded_tenant out;
-  auto& record = out.record;
-  if (found == tenant_version_with_objects) {
+  tenant_record record;
+  record.in_current_format = found == tenant_version;
+  if (found == tenant_prefix_with_objects) {
     record.objects = read_objects(r);
     found = r.fixed<std::uint8_t>();
   }
-  if (found < 1 || found > tenant_version_with_work) return corrupt("tenant version");
+  if (!record.in_current_format && (found < 1 || found > tenant_version_with_work)) return corrupt("tenant version");
   record.expires = found == expiring_tenant_version;
-  record.last_collection = collection_id(r.fixed<std::uint64_t>());
-  if (found == 1) {
-    record.now.collections = r.fixed<std::uint64_t>();
-    out.complete = false;
-  } else {
-    record.now = get_mark(r, found);
-    record.month = r.fixed<std::uint32_t>();
-    record.month_requests = r.varint();
-    record.limits = found == 2 ? decode_limits_alone(r) : decode_limits(r);
-    if (found == 2) record.limits.said_ms = r.fixed<std::int64_t>();
-    record.reported = get_mark(r, found);
-    if (r.fixed<std::uint8_t>() != 0) record.reporting = get_mark(r, found);
-    if (found >= tenant_version_with_backups) {
-      record.expires = r.fixed<std::uint8_t>() != 0;
-      record.backup_bytes = r.varint();
-    }
-    if (found >= tenant_version_with_annexes)
-      for (auto* n : {&record.annexes, &record.leased.points, &record.leased.bytes}) *n = r.varint();
-    if (found >= tenant_version_with_graph) {
-      record.graph_stamp = r.fixed<std::uint64_t>();
-      record.limits.graph = decode_graph_limits(r);
-    }
-  }
+  tenant_fields(field_reader{r}, record, found);
   if (!r.done()) return corrupt("tenant");
-  return out;
+  return decoded_tenant{std::move(record), found != 1};
 }
 
 std::string encode_reported(const reported_collections& list) {

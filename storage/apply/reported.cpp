@@ -66,12 +66,8 @@ result<reported_collections> collections_held(const write_overlay& store, const 
   return merged;
 }
 
-result<reported_collections> reported_at(const write_overlay& store, const tenant_id& owner, std::uint64_t position,
-                                         bool on_its_way) {
+result<reported_collections> reported_at(const write_overlay& store, const tenant_id& owner, std::uint64_t position) {
   auto bytes = store.get(meta, tenant_route::reported_key(owner, position));
-  // An earlier version kept them with the tenant.
-  if (bytes && !*bytes && !store.tenants_apart())
-    bytes = store.get(meta, tenant_keyspace::of_verified_owner(owner).reported_record(on_its_way));
   if (!bytes) return bytes.error();
   return *bytes ? decode_reported(**bytes) : result<reported_collections>(reported_collections{});
 }
@@ -90,13 +86,6 @@ result<std::map<std::string, std::string>> nameless_reported(const write_overlay
   const auto [begin, end] = tenant_route::reported(owner);
   const auto take = [&all](std::string_view key, std::string_view bytes) { all.emplace(key, bytes); };
   if (auto scanned = store.scan(meta, begin, end, take); !scanned) return scanned.error();
-  const auto keys = tenant_keyspace::of_verified_owner(owner);
-  for (const auto& key : {keys.reported_record(false), keys.reported_record(true)}) {
-    if (store.tenants_apart()) break;
-    auto bytes = store.get(meta, key);
-    if (!bytes) return bytes.error();
-    if (*bytes) all.emplace(key, std::move(**bytes));
-  }
   for (auto& [key, bytes] : all) {
     auto list = decode_reported(bytes);
     if (!list) return list.error();

@@ -29,9 +29,8 @@ using counters_reader = std::function<result<shard_counters>(const collection_re
 result<reported_collections> collections_held(const write_overlay& store, const tenant_keyspace& keys,
                                               const counters_reader& counters);
 
-/// The list of the report that ended at `position`. `on_its_way`: HiveHub has not got it.
-result<reported_collections> reported_at(const write_overlay& store, const tenant_id& owner, std::uint64_t position,
-                                         bool on_its_way);
+/// The list of the report that ended at `position`.
+result<reported_collections> reported_at(const write_overlay& store, const tenant_id& owner, std::uint64_t position);
 /// Lists of reports before the one that ended at `position` are needed no more.
 result<void> forget_reported(write_overlay& store, const tenant_id& owner, std::uint64_t position);
 /// All lists by key, without the names of collections: HiveHub has to hear that they hold nothing when their tenant is erased.

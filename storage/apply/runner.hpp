@@ -170,6 +170,7 @@ class state_machine::runner {
   result<void> drop_collection(const std::shared_ptr<const collection_record>& record, bool only_empty);
   /// Writes the changed record, and tells the live catalog.
   void put_collection(collection_record record);
+  void store_collection(const std::string& key, collection_record& record);
   /// The same for the entry's own collection, as of its time.
   void change_collection(collection_record record);
   /// The writer of the entry's shard.

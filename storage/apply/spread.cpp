@@ -192,7 +192,6 @@ result<std::vector<spread_state>> spread_states_of(const write_overlay& store, c
 }
 
 spread_op encode_step(const spread_step& s) {
-  const bool recovers = s.what > spread_step::kind::unfence || !s.snapshots.empty();
   return {encoded([&](byte_writer& w, std::string& out) {
     w.fixed(static_cast<std::uint8_t>(s.what));
     w.varint(s.which.value);
@@ -207,11 +206,11 @@ spread_op encode_step(const spread_step& s) {
       w.varint(line.wants.bytes);
     }
     w.text(s.outcome);
-    if (recovers) w.text(s.snapshots);
+    w.text(s.snapshots);
     if (s.what != spread_step::kind::found) return;
     encode_config(out, s.config);
     w.fixed(s.founded_ms);
-  }, recovers ? recovery_step_version : s.what > spread_step::kind::drop ? resharding_step_version : version)};
+  }, recovery_step_version)};
 }
 
 result<spread_step> decode_step(const spread_op& op) {

@@ -97,6 +97,7 @@ struct tenant_record {
   holding leased;                      ///< to these shards, and not used yet
   std::uint64_t graph_stamp = 0;       ///< names the state of its graph; 0: nothing was written
   std::vector<bucket_object> objects;  ///< they outlive an erasure, until they are deleted
+  bool in_current_format = false;      ///< as the last entry that advanced `now.position`
 };
 std::string encode_tenant(const tenant_record& record);
 /// A record of version 1 knows `last_collection` and `now.collections` only: `complete` is false.

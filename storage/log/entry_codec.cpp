@@ -67,7 +67,6 @@ std::optional<T> get_optional(byte_reader& r, Get get_value) {
 struct op_writer {
   byte_writer& w;
   std::string& out;
-  std::uint8_t version;
   void operator()(const create_collection_op& op) { encode_config(out, op.config); }
   void operator()(const update_collection_op& op) {
     put_optional(w, op.description, [&](const std::string& v) { w.text(v); });
@@ -96,7 +95,6 @@ struct op_writer {
     put_optional(w, op.vector, [&](const std::vector<float>& v) { w.floats(v); });
     put_optional(w, op.payload, [&](const std::string& v) { w.text(v); });
     put_optional(w, op.if_version, [&](std::uint64_t v) { w.varint(v); });
-    if (version < entry_version_with_vectors) return;
     vector_codec::write_named(w, op.named);
     put(w, op.erased);
     put_optional(w, op.replacement, [&](const point& p) { put(w, p); });
@@ -144,7 +142,7 @@ struct op_writer {
     w.varint(op.lines.size());
     for (const auto& line : op.lines) {
       put(w, line.tenant);
-      put_read_counts(w, line, version);
+      put_read_counts(w, line);
     }
   }
   void operator()(const begin_report_op& op) {
@@ -378,11 +376,11 @@ failure corrupt(const char* what) {
   return f;
 }
 
-void put_ops(byte_writer& w, std::string& out, const std::vector<operation>& ops, std::uint8_t version) {
+void put_ops(byte_writer& w, std::string& out, const std::vector<operation>& ops) {
   w.varint(ops.size());
   for (const auto& op : ops) {
     w.fixed(static_cast<std::uint8_t>(op.index()));
-    std::visit(op_writer{w, out, version}, op);
+    std::visit(op_writer{w, out}, op);
   }
 }
 std::vector<operation> get_ops(byte_reader& r, std::uint8_t version) {
@@ -407,7 +405,7 @@ struct entry_body {
 result<entry_body> body_of(std::string_view bytes) {
   byte_reader head(bytes);
   const auto version = head.fixed<std::uint8_t>();
-  if (version < entry_version_oldest || version > entry_version_with_work) return corrupt("unknown version");
+  if (version < entry_version_oldest || version > entry_version) return corrupt("unknown version");
   const auto flags = head.fixed<std::uint8_t>();
   const auto size = head.fixed<std::uint32_t>();
   const auto crc = head.fixed<std::uint32_t>();
@@ -429,23 +427,20 @@ result<entry_body> body_of(std::string_view bytes) {
 }  // namespace
 
 std::string encode_entry(const log_entry& entry) {
-  auto version = entry_version_plain;
-  for (const auto& part : entry.parts)
-    for (const auto& op : part.ops) version = std::max(version, oldest_version_for(op));
   std::string out(head_bytes, '\0');
   byte_writer w(out);
-  const auto frame_version = encode_entry_prefix(w, entry, version);
+  const auto frame_version = encode_entry_prefix(w, entry);
   put(w, entry.owner);
   w.varint(entry.collection.value);
   put(w, entry.request);
   w.fixed(entry.fingerprint);
   w.fixed(entry.time_ms);
   encode_limits(w, entry.limits);
-  if (version >= entry_version_with_graph) encode_graph_limits(w, entry.limits.graph);
+  encode_graph_limits(w, entry.limits.graph);
   w.varint(entry.parts.size());
   for (const auto& part : entry.parts) {
     w.varint(part.shard.value);
-    put_ops(w, out, part.ops, version);
+    put_ops(w, out, part.ops);
   }
 
   const auto body = std::string_view(out).substr(head_bytes);

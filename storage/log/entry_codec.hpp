@@ -1,5 +1,5 @@
 #pragma once
-// Bytes of a log entry (docs/internals/formats/log-entry.md, golden files in tests/golden). Versions 1 to 8 are read; 4 is written where it will do:
+// Bytes of a log entry (docs/internals/formats/log-entry.md, golden files in tests/golden). Every version has this frame:
 //   u8 version · u8 flags (bit 0: body is an LZ4 block) · u32 body size (uncompressed) · u32 crc32c of the body · body
 // Pure; any thread. Hostile bytes are refused with ec::corrupt_data, never read out of range.
 #include <string>
@@ -9,9 +9,6 @@
 #include "storage/log/operation.hpp"
 
 namespace waggle {
-
-/// It may be proposed only when all nodes speak `peer_wire::named_vectors_since`.
-bool needs_entry_version_5(const operation& op);
 
 std::string encode_entry(const log_entry& entry);
 result<log_entry> decode_entry(std::string_view bytes);

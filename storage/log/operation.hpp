@@ -239,6 +239,7 @@ struct log_entry {
   std::vector<shard_ops> parts;
   request_retention retention = {};
   embedded_sizes embedded = {};
+  bool in_current_format = false;  ///< as decoded: no replica of release 0.3.0 applies it (ADR 0128)
 };
 
 }  // namespace waggle

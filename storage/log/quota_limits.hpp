@@ -20,7 +20,7 @@ struct quota_limits {
   std::int64_t said_ms = 0;                         ///< when HiveHub said so; 0: it never did
   std::int64_t expires_ms = 0;                      ///< how long its word holds; 0: it did not say
   bool no_growth = false;                           ///< its word is too old to grow on
-  graph_limits graph = {};                          ///< only entries about the graph carry these
+  graph_limits graph = {};
   bool operator==(const quota_limits&) const = default;
 };
 

@@ -6,11 +6,10 @@
 
 namespace waggle {
 
-inline void put_read_counts(byte_writer& w, const count_reads_op::line& line, std::uint8_t version) {
+inline void put_read_counts(byte_writer& w, const count_reads_op::line& line) {
   for (const auto n : {line.searches, line.requests, line.cpu_us, line.bytes_in, line.bytes_out}) w.varint(n);
-  if (version >= entry_version_with_models)
-    for (const auto& counter : model_counters) w.varint(line.models.*counter.value);
-  if (version >= entry_version_with_work) w.varint(line.total_cpu_us);
+  for (const auto& counter : model_counters) w.varint(line.models.*counter.value);
+  w.varint(line.total_cpu_us);
 }
 
 inline void get_read_counts(byte_reader& r, count_reads_op::line& line, std::uint8_t version) {

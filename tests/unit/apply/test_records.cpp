@@ -123,9 +123,9 @@ TEST_CASE("what is spread over groups reads and writes the golden bytes") {
   replaced.is_dropped = true;
   check("spread_state_v2.bin", replaced, encode_spread_state, decode_spread_state);
   const spread_step step{spread_step::kind::found, collection_id(300), {group_id(3)}, 70000, {{shard_id(1), account, {2, 3}}}, "outcome", record.config, 17};
-  check("spread_step_v1.bin", step, [](const spread_step& s) { return encode_step(s).step; }, [](const std::string& b) { return decode_step({b}); });
+  CHECK(encode_step(decode_step({golden("spread_step_v1.bin")}).value()).step == encode_step(step).step);
   const spread_step reshard{spread_step::kind::reshard, collection_id(5), {group_id(1), group_id(3)}, 300};
-  check("spread_step_v2.bin", reshard, [](const spread_step& s) { return encode_step(s).step; }, [](const std::string& b) { return decode_step({b}); });
+  CHECK(encode_step(decode_step({golden("spread_step_v2.bin")}).value()).step == encode_step(reshard).step);
   spread_step finish{spread_step::kind::finish, collection_id(5), {}, 300};
   finish.snapshots = "digest";
   check("spread_step_v3.bin", finish, [](const spread_step& s) { return encode_step(s).step; }, [](const std::string& b) { return decode_step({b}); });
@@ -224,9 +224,8 @@ TEST_CASE("collection: version 1 is still read, its id is made from its name") {
   CHECK(encode_collection(*old) == encode_collection(collection()));
 }
 
-TEST_CASE("a usage mark reads and writes the golden bytes") {
-  check_golden("mark_v3.bin", encode_mark(mark(300)));
-  const auto back = decode_mark(encode_mark(mark(300)));
+TEST_CASE("usage mark: version 3 is still read") {
+  const auto back = decode_mark(golden("mark_v3.bin"));
   REQUIRE(back.has_value());
   CHECK(encode_mark(*back) == encode_mark(mark(300)));
   CHECK(back->total == mark(300).total);

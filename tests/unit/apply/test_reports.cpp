@@ -15,7 +15,7 @@ reported_collections reported(machine_world& w, const tenant_id& who, bool on_it
   const auto known = account(w, who);
   if (on_its_way && !known.reporting) return {};
   const auto position = on_its_way ? known.reporting->position : known.reported.position;
-  auto list = reported_at(write_overlay(w.kv()), who, position, on_its_way);
+  auto list = reported_at(write_overlay(w.kv()), who, position);
   REQUIRE(list.has_value());
   return std::move(*list);
 }
@@ -146,7 +146,7 @@ TEST_CASE("usage: a report ends where it was frozen, whatever is written before 
   CHECK(reported(w, who, true).front().points == 2);
   CHECK(reported(w, who, false).front().points == 1);
   w.one(entry(who, {}, end_report_op{3}));
-  const auto old = reported_at(write_overlay(w.kv()), who, 2, false);
+  const auto old = reported_at(write_overlay(w.kv()), who, 2);
   REQUIRE(old.has_value());
   CHECK(old->empty());
 }
@@ -219,7 +219,7 @@ TEST_CASE("usage: what was reported is read without opening a tenant's database"
   w.one(entry(who, {}, frozen(w, who)));
   w.one(entry(who, {}, end_report_op{1}));
   w.reopen();
-  const auto list = reported_at(write_overlay(w.kv()), who, 1, false);
+  const auto list = reported_at(write_overlay(w.kv()), who, 1);
   REQUIRE(list.has_value());
   REQUIRE(list->size() == 1);
   CHECK(list->front().name == "docs");

@@ -1,7 +1,6 @@
 // The log entry's bytes: round trip, golden files, hostile input.
 #include <doctest/doctest.h>
 
-#include <cstdlib>
 #include <fstream>
 #include <random>
 #include <sstream>
@@ -169,7 +168,7 @@ TEST_CASE("operations of the catalog come back as they went in") {
   CHECK(std::get<delete_unchanged_op>(ops[5]).last_seqs == 70001);
 }
 
-TEST_CASE("version 4 reads and writes the golden bytes") {
+TEST_CASE("version 4 is still read") {
   auto staged = make_point("d#00", {}, "{}");
   staged.expires_ms = -1;
   const std::pair<std::string, log_entry> files[] = {{"/log_entry_v4_plain.bin", every_operation_v4()},
@@ -188,11 +187,9 @@ TEST_CASE("version 4 reads and writes the golden bytes") {
                                                      {"/log_entry_v4_snapshot_indexes.bin", entry_with(snapshot_indexes_op{"s", R"({"t":"text"})"})},
                                                      {"/log_entry_v4_terms.bin", entry_with(shard_terms_op{"terms"})}};
   for (const auto& [name, entry] : files) {
-    if (std::getenv("WAGGLE_GOLDEN_WRITE")) std::ofstream(WAGGLE_GOLDEN_DIR + name, std::ios::binary) << encode_entry(entry);
-    const auto golden = read_file(WAGGLE_GOLDEN_DIR + name);
-    REQUIRE_MESSAGE(!golden.empty(), name, " is missing");
-    CHECK(encode_entry(entry) == golden);
-    CHECK(decode_entry(golden).has_value());
+    const auto old = decode_entry(read_file(WAGGLE_GOLDEN_DIR + name));
+    REQUIRE_MESSAGE(old.has_value(), name);
+    CHECK(encode_entry(*old) == encode_entry(entry));
   }
 }
 

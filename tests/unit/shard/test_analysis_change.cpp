@@ -99,12 +99,12 @@ TEST_CASE("analysis: postings of versions 3 and 4 name it, and the terms of each
   }
 }
 
-TEST_CASE("analysis: the use of models makes log entry 6, and tenant record and usage mark 7") {
+TEST_CASE("analysis: log entry 6, and tenant record and usage mark 7 have the use of models") {
   const model_usage used{1, 200, 30'000, 4'000'000};
   log_entry entry;
   entry.parts.push_back({shard_id{}, {count_reads_op{{{key_of(1).owner, 5, 6, 7, 8, 9, used}, {key_of(2).owner, 1}}}}});
-  const auto logged = stored_bytes("log_entry_v6.bin", encode_entry(entry));
-  CHECK(logged.front() == 6);
+  const auto logged = read_file(WAGGLE_GOLDEN "/log_entry_v6.bin");
+  CHECK(encode_entry(decode_entry(logged).value()) == encode_entry(entry));
   const auto lines = std::get<count_reads_op>(decode_entry(logged).value().parts[0].ops[0]).lines;
   CHECK(lines.at(0).models == used);
   CHECK_FALSE(lines.at(1).models.any());
@@ -117,5 +117,5 @@ TEST_CASE("analysis: the use of models makes log entry 6, and tenant record and 
   CHECK(read.now.total == tenant.now.total);
   CHECK(read.reporting.value().total.models == used);
   CHECK(read.backup_bytes == 70'000);
-  CHECK(decode_mark(stored_bytes("mark_v7.bin", encode_mark(tenant.now))).value().total.models == used);
+  CHECK(decode_mark(read_file(WAGGLE_GOLDEN "/mark_v7.bin")).value().total.models == used);
 }

@@ -51,10 +51,8 @@ TEST_CASE("log entry: version 5 has named vectors, schemas and conditional upser
       {shard_id{},
        {create_collection_op{config}, upsert_points_op{{p}}, update_point_op{"7", {}, {}, 0, p.named, {"old"}, p},
         change_vectors_op{config.vectors.named, {"old"}, true}}});
-  const auto golden = checked_golden("log_entry_v5.bin", encode_entry(entry));
-  CHECK(golden.front() == 5);
-  const auto read = decode_entry(golden).value();
-  CHECK(encode_entry(read) == golden);
+  const auto read = decode_entry(read_file(WAGGLE_GOLDEN "/log_entry_v5.bin")).value();
+  CHECK(encode_entry(read) == encode_entry(entry));
   CHECK(std::get<create_collection_op>(read.parts[0].ops[0]).config == config);
   CHECK(std::get<update_point_op>(read.parts[0].ops[2]).replacement.value().named == p.named);
 }

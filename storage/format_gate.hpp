@@ -12,8 +12,6 @@
 namespace waggle::format_gate {
 
 /// The protocol version of each release. docs/internals/formats/log-entry.md lists what a version adds.
-inline constexpr std::uint32_t release_0_1 = 10;
-inline constexpr std::uint32_t release_0_2 = 17;
 inline constexpr std::uint32_t release_0_3 = 19;
 inline constexpr std::uint32_t release_0_4 = 20;
 

@@ -59,8 +59,8 @@ class graph_session {
   reply<std::string> write(const editor& edit);
   /// Commits work that was done without the writer lock.
   reply<std::string> commit_on_newest(const committer& make, std::string response);
-  /// Stores the lists of floats of a graph of format 1 as embeddings, in at most so many commits.
-  boost::asio::awaitable<void> convert_embeddings(std::size_t steps_max);
+  /// Commits a `make_rewrite_step`. False if none was due, or it failed.
+  boost::asio::awaitable<bool> rewrite_step(bool (*is_due)(const graph_version&));
   /// Completes the filling and emptying of vector indexes, as far as the request's time and the quotas allow.
   boost::asio::awaitable<void> finish_rewrite();
   reply<void> erase_graph();
@@ -112,8 +112,6 @@ class graph_session {
   result<void> run_edit(const editor& edit, const write_turn& turn, bool keeps_lock,
                         std::optional<prepared_write>& out) const;
   reply<std::string> write_once(const editor& edit, bool settled, bool keeps_lock);
-  /// False if no step was due, or it failed.
-  boost::asio::awaitable<bool> rewrite_step(bool (*is_due)(const graph_version&));
   /// TRANSACTION_CONFLICT if the version is abandoned.
   reply<void> wait_until_committed(const tenant_graph::newest& head);
   reply<void> create_collection();
@@ -121,8 +119,6 @@ class graph_session {
   context* call_;
   std::shared_ptr<tenant_graph> graph_;
   std::shared_ptr<work_watch> watch_ = std::make_shared<work_watch>();
-  /// The last write found lists to convert.
-  bool met_lists_ = false;
 };
 
 /// The work's changes on top of `newest`; TRANSACTION_CONFLICT if something that it has read differs there. As a job.

@@ -4,7 +4,6 @@
 
 #include "actors/cypher/graph_session.hpp"
 #include "graph_query/store/rebase.hpp"
-#include "storage/format_gate.hpp"
 #include "storage/graph/commit.hpp"
 
 namespace waggle::ops {
@@ -13,10 +12,6 @@ namespace {
 constexpr int write_attempts_max = 8;
 
 bool has_rewrite(const graph_version& version) { return version.schema->pending.has_value(); }
-
-bool has_lists_to_convert(const graph_version& version) {
-  return version.unconverted && format_gate::allows(format_gate::release_0_3);
-}
 
 /// Of a run that is discarded, so that it leaves no gap if nobody has taken ids since.
 void return_new_ids(const uncommitted_work& work) {
@@ -81,7 +76,6 @@ reply<std::string> graph_session::write_once(const editor& edit, bool settled, b
   constexpr std::int64_t exclusive_us = 20'000;
   auto turn = co_await begin_write(settled);
   if (!turn) co_return turn.error();
-  met_lists_ = has_lists_to_convert(*turn->base.version);
   watch_->yields_at_us = system_clock().steady_us() + exclusive_us;
   std::optional<prepared_write> done;
   const auto job = [&] { return run_edit(edit, *turn, keeps_lock, done); };
@@ -113,14 +107,8 @@ reply<std::string> graph_session::write(const editor& edit) {
     // A statement that keeps losing to shorter ones makes them wait.
     const bool keeps_lock = attempt > 2 || (attempt == 2 && 3 * call_->scope.deadline_ms() < 2 * allowed_ms);
     auto response = co_await write_once(edit, attempt > 1, keeps_lock);
-    if (response && met_lists_) co_await convert_embeddings(1);
     if (response || info(response.error().code).http_status >= 500) co_return response;
     if (response.error().code == ec::transaction_conflict && attempt < write_attempts_max) continue;
-    // An entity of format 1 is written with its lists of floats, which may be what made the transaction too large.
-    if (attempt == 1 && met_lists_ && response.error().code == ec::query_limit_exceeded) {
-      co_await convert_embeddings(SIZE_MAX);
-      continue;
-    }
     // A refusal says that nothing was written, but it may be due to what this request wrote the first time.
     auto earlier = co_await earlier_response();
     if (!earlier) co_return earlier.error();
@@ -165,12 +153,6 @@ boost::asio::awaitable<void> graph_session::finish_rewrite() {
   const auto spare_ms = call_->scope.deadline_ms() / 4;
   for (bool goes_on = true; goes_on && call_->scope.deadline_ms() > spare_ms;)
     goes_on = co_await rewrite_step(has_rewrite);
-}
-
-boost::asio::awaitable<void> graph_session::convert_embeddings(std::size_t steps_max) {
-  const auto spare_ms = call_->scope.deadline_ms() / 4;
-  for (bool goes_on = true; goes_on && steps_max > 0 && call_->scope.deadline_ms() > spare_ms; --steps_max)
-    goes_on = co_await rewrite_step(has_lists_to_convert);
 }
 
 }  // namespace waggle::ops

@@ -18,7 +18,7 @@ ec code_of(const graph_query::error_code& code, query_phase phase, bool has_text
                                      errors::invalid_relationship_pattern};
   constexpr std::array violations{errors::connected_node, errors::not_unique, errors::schema_conflict,
                                   errors::owned_index};
-  if (code == errors::terminated || code == errors::not_finalized) return ec::conflict;
+  if (code == errors::terminated) return ec::conflict;
   if (code == errors::embedding_replaced) return ec::transaction_conflict;
   if (code == errors::embedding_damaged || code == errors::store_unavailable) return ec::tenant_unavailable;
   if (code.type == errors::out_of_memory.type) return ec::query_limit_exceeded;

@@ -106,7 +106,6 @@ reply<void> commit_changes(graph_session& session, open_transaction& tx) {
   std::string response = "committed";
   const auto done = co_await session.commit_on_newest(make, std::move(response));
   if (!done) co_return done.error();
-  if (work.base->unconverted) co_await session.convert_embeddings(1);
   co_return result<void>();
 }
 

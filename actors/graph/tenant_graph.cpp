@@ -124,6 +124,11 @@ tenant_graph::memory_state tenant_graph::memory() {
   return {charge_.bytes(), (now_us - used_us_) / 1000, (now_us - loaded_us_) / 1000};
 }
 
+bool tenant_graph::has_lists_to_convert() {
+  const std::lock_guard guard(lock_);
+  return chain_.committed() && chain_.committed()->unconverted;
+}
+
 void tenant_graph::expire(bool pressure) {
   constexpr std::int64_t old_version_us_max = 1'000'000;
   // This also frees a version that another leader or a restore has replaced.

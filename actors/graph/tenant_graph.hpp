@@ -62,6 +62,9 @@ class tenant_graph {
   bool unload();
   std::uint64_t node_memory_bytes() const { return budget_.limit(); }
   memory_budget& node_memory() const { return budget_; }
+  /// Of the version in memory, if there is one. Asking does not keep it there.
+  bool has_lists_to_convert();
+  const tenant_context& who() const { return who_; }
   const tenant_id& owner() const { return who_.tenant(); }
 
   writer_lock writers, loaders, copy_readers;

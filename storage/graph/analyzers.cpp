@@ -6,13 +6,12 @@
 
 #include "graph_query/error.hpp"
 #include "graph_query/values/unicode.hpp"
-#include "storage/format_gate.hpp"
 #include "storage/text/analysis.hpp"
 
 namespace waggle {
 namespace {
 
-constexpr std::array<std::string_view, 3> newer_names{"cjk", "keyword", "whitespace"};
+constexpr std::array<std::string_view, 3> languageless_names{"cjk", "keyword", "whitespace"};
 constexpr std::array<std::string_view, 4> names_with_stop_words{"cjk", "english", "standard", "standard-folding"};
 constexpr auto english_stop_words = std::to_array<std::string_view>(
     {"a",   "an",    "and",  "are",   "as",    "at",   "be",   "but", "by",  "for",  "if",
@@ -90,21 +89,21 @@ class language_analyzers final : public graph_query::text_analyzers {
 
   std::vector<std::string> names() const override {
     std::vector<std::string> all;
-    all.reserve(by_name_.size() + newer_names.size());
+    all.reserve(by_name_.size() + languageless_names.size());
     for (const auto& [name, analysis] : by_name_) all.push_back(name);
-    if (format_gate::allows(format_gate::release_0_3)) all.insert(all.end(), newer_names.begin(), newer_names.end());
+    all.insert(all.end(), languageless_names.begin(), languageless_names.end());
     return all;
   }
   std::string default_name() const override { return std::string(plain_name); }
 
-  void terms(const choice& analyzer, std::string_view text, role use,
+  void terms(std::string_view analyzer, std::string_view text, role use,
              function_ref<void(std::string_view term)> visit) const override {
-    if (analyzer.name == "keyword") return visit(text);
-    if (analyzer.name == "whitespace") return split_at_whitespace(text, visit);
-    const auto found = by_name_.find(analyzer.name == "cjk" ? plain_name : analyzer.name);
+    if (analyzer == "keyword") return visit(text);
+    if (analyzer == "whitespace") return split_at_whitespace(text, visit);
+    const auto found = by_name_.find(analyzer == "cjk" ? plain_name : analyzer);
     if (found == by_name_.end())
-      graph_query::fail(graph_query::errors::invalid_argument, "There is no analyzer `{}`", analyzer.name);
-    const bool drops_stop_words = analyzer.like_lucene && std::ranges::count(names_with_stop_words, analyzer.name) != 0;
+      graph_query::fail(graph_query::errors::invalid_argument, "There is no analyzer `{}`", analyzer);
+    const bool drops_stop_words = std::ranges::count(names_with_stop_words, analyzer) != 0;
     const auto take = [&](std::string_view word, std::string_view stem, token_kind kind) {
       if (kind == token_kind::word && !word.empty() &&
           !(drops_stop_words && std::ranges::binary_search(english_stop_words, word)))
@@ -113,8 +112,8 @@ class language_analyzers final : public graph_query::text_analyzers {
     const auto analyze = [&](std::string_view part) {
       scan_tokens(part, found->second, use == role::document ? text_role::document : text_role::phrase, take);
     };
-    if (!drops_stop_words && !(analyzer.like_lucene && analyzer.name == plain_name)) return analyze(text);
-    split_cjk(text, analyzer.name == "cjk", visit, analyze);
+    if (!drops_stop_words && analyzer != plain_name) return analyze(text);
+    split_cjk(text, analyzer == "cjk", visit, analyze);
   }
 
  private:

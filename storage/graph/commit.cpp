@@ -10,7 +10,6 @@
 #include "graph_query/store/entities.hpp"
 #include "storage/apply/graph_header.hpp"
 #include "storage/apply/records.hpp"
-#include "storage/format_gate.hpp"
 #include "storage/graph/embedding_points.hpp"
 
 namespace waggle {
@@ -320,11 +319,10 @@ graph_commit make_conversion_step(const graph_version_ptr& base, const commit_op
 
 graph_commit make_commit(const graph_version_ptr& base, std::shared_ptr<const gq::memory_graph> after,
                          const gq::graph_changes& changes, const commit_options& options) {
-  // A large entry is staged in small ones once the upgrade is finalized, and a node of any degree can then be deleted.
+  // A large entry is staged in small ones, so deletions do not count: a node of any degree can be deleted.
   const auto counted = [&](gq::entity_kind kind, const std::vector<gq::entity_id>& ids) {
-    return static_cast<std::size_t>(std::ranges::count_if(ids, [&](gq::entity_id id) {
-      return after->view(kind, id).properties || !format_gate::allows(format_gate::release_0_3);
-    }));
+    return static_cast<std::size_t>(
+        std::ranges::count_if(ids, [&](gq::entity_id id) { return after->view(kind, id).properties != nullptr; }));
   };
   if (counted(gq::entity_kind::node, changes.nodes) + counted(gq::entity_kind::relationship, changes.relationships) >
       options.entities_max)

@@ -25,7 +25,7 @@ struct commit_options {
   std::size_t payload_bytes_max = 0;
   /// Of new vector indexes.
   hnsw_params hnsw;
-  /// Nodes and relationships that one transaction may write. Deleted ones count until the upgrade is finalized.
+  /// Nodes and relationships that one transaction may write. Deleted ones do not count.
   std::size_t entities_max = SIZE_MAX;
 };
 

@@ -10,7 +10,6 @@
 #include "storage/apply/graph_header.hpp"
 #include "storage/apply/records.hpp"
 #include "storage/apply/snapshot_task.hpp"
-#include "storage/format_gate.hpp"
 #include "storage/graph/analyzers.hpp"
 #include "storage/graph/embedding_points.hpp"
 #include "storage/kv/lost_vector_marks.hpp"
@@ -89,8 +88,7 @@ class graph_assembler {
   }
 
   json_parser parser_;
-  std::shared_ptr<gq::memory_graph> data_ = std::make_shared<gq::memory_graph>(
-      &graph_analyzers(), [] { return format_gate::allows(format_gate::release_0_3); });
+  std::shared_ptr<gq::memory_graph> data_ = std::make_shared<gq::memory_graph>(&graph_analyzers());
   embedding_reader_ptr embeddings_;
   std::uint64_t embedding_count_ = 0;
   std::optional<entity_key> unconverted_;

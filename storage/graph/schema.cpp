@@ -81,7 +81,8 @@ void write_index_members(json_writer& w, const gq::graph& g, const gq::index_def
   for (const auto key : index.properties) w.value(g.token_name(key));
   w.end_array().member("unique", index.unique);
   if (index.kind == gq::index_kind::fulltext) w.member("analyzer", index.analyzer);
-  if (index.like_lucene) w.member("like_lucene", true);
+  // Without it, release 0.3.0 would score as 0.2.0 did.
+  if (index.kind == gq::index_kind::fulltext) w.member("like_lucene", true);
   if (index.kind != gq::index_kind::vector) return;
   for (const auto& [name, member] : vector_settings)
     if (index.*member != 0) w.member(name, index.*member);
@@ -106,7 +107,6 @@ std::optional<gq::index_definition> read_index(gq::graph& g, const json_value& j
   }
   index.properties = std::move(*properties);
   index.unique = json["unique"].as_bool();
-  index.like_lucene = json["like_lucene"].is_bool() && json["like_lucene"].as_bool();
   if (json["analyzer"].is_string()) index.analyzer = json["analyzer"].as_string();
   return index;
 }

@@ -68,9 +68,8 @@ class test_analyzers final : public text_analyzers {
   std::string default_name() const override { return "words"; }
 
   /// `words` splits at ASCII punctuation and writes in lower case. `english` also drops "the" and a final "s".
-  void terms(const choice& chosen, std::string_view text, role,
+  void terms(std::string_view analyzer, std::string_view text, role,
              function_ref<void(std::string_view)> visit) const override {
-    const auto analyzer = chosen.name;
     const bool is_plain = analyzer == "whitespace";
     std::string term;
     for (const char c : (is_plain ? std::string(text) : to_lower(text)) + " ") {

@@ -158,6 +158,7 @@ result<void> node::start() {
       children::service("scrub", tenancy_->scrubs),
       children::service("offload", tenancy_->offloads),
       children::service("history_retention", tenancy_->history),
+      children::service("graph_migration", tenancy_->old_graphs),
       {"job_runners", resume_migration, [this] { data_->jobs->stop(); }},
       children::service("embedding_jobs", tenancy_->embedding),
       children::service("tenant_lifecycle", tenancy_->keeper),

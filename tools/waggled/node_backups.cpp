@@ -14,6 +14,7 @@ result<void> node::open_backups() {
   }
   const auto& config = config_.backup;
   tenancy_->history = std::make_unique<history_upkeep>(*services_, *data_->entries, kept_.past);
+  tenancy_->old_graphs = std::make_unique<graph_migration>(*services_, *data_->entries, *data_->db, request_settings(config_));
   tenancy_->keeper->publish_key_links_by([this] { return publish_key_links(*runtime_, kept_.cluster.directory, tenancy_->s3.get()); });
   if (!config.enabled) return {};
   archive_reader::bounds bounds;

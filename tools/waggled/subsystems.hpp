@@ -17,6 +17,7 @@
 #include "actors/cluster/vector_repair.hpp"
 #include "actors/cluster/warm_replicas.hpp"
 #include "actors/cluster_backup/cluster_keeper.hpp"
+#include "actors/cypher/graph_migration.hpp"
 #include "actors/documents/embedding_jobs.hpp"
 #include "actors/identity/local_identity.hpp"
 #include "actors/metering/metering.hpp"
@@ -125,6 +126,7 @@ struct tenancy_subsystem {
   std::unique_ptr<disk_reclaimer> reclaimer;
   std::unique_ptr<scrubber> scrubs;
   std::unique_ptr<history_upkeep> history;
+  std::unique_ptr<graph_migration> old_graphs;
   std::unique_ptr<rest::tenant_census> census;
   std::unique_ptr<tenant_costs> costs;
   std::unique_ptr<hub_events> events;  ///< null without hub.enabled

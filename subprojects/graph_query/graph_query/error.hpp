@@ -75,7 +75,6 @@ inline constexpr error_code unknown_procedure{"ProcedureError", "ProcedureNotFou
 inline constexpr error_code schema_conflict{"SchemaError", "AlreadyExists"};
 inline constexpr error_code owned_index{"SchemaError", "IndexBelongsToConstraint"};
 inline constexpr error_code schema_not_found{"SchemaError", "NotFound"};
-inline constexpr error_code not_finalized{"SchemaError", "UpgradeNotFinalized"};
 inline constexpr error_code embedding_replaced{"StorageError", "EmbeddingReplaced"};
 inline constexpr error_code embedding_damaged{"StorageError", "EmbeddingDamaged"};
 inline constexpr error_code store_unavailable{"StorageError", "StoreUnavailable"};

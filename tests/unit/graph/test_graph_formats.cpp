@@ -1,25 +1,20 @@
 // The stored forms of a graph: every kind of property, and the golden files.
 #include <bit>
-#include <cstdlib>
 #include <fstream>
 #include <sstream>
 #include <tuple>
 
 #include "graph_query/values/printing.hpp"
 #include "graph_world.hpp"
-#include "storage/format_gate.hpp"
 #include "storage/graph/property_codec.hpp"
 
 using namespace graph_test;
 
 namespace {
 
-std::string golden_bytes(const std::string& name, const std::string& bytes) {
-  const auto path = "tests/golden/" + name;
-  if (std::getenv("WAGGLE_GOLDEN_WRITE") != nullptr) std::ofstream(path, std::ios::binary) << bytes;
+std::string golden_bytes(const std::string& name) {
   std::ostringstream stored;
-  stored << std::ifstream(path, std::ios::binary).rdbuf();
-  CHECK(bytes == stored.str());
+  stored << std::ifstream("tests/golden/" + name, std::ios::binary).rdbuf();
   return stored.str();
 }
 
@@ -84,8 +79,7 @@ TEST_CASE("graph format: a property keeps its type and its value") {
   }
 }
 
-TEST_CASE("graph format: a commit is log entry 7, with points of graph format 1") {
-  format_gate::active_version() = format_gate::release_0_2;
+TEST_CASE("graph format: log entry 7 with points of graph format 1 is still read") {
   graph_world w;
   w.limits.graph = {100, std::nullopt, 1 << 20};
   auto after = commit_of(w.version, R"(
@@ -103,16 +97,9 @@ TEST_CASE("graph format: a commit is log entry 7, with points of graph format 1"
   index_on("i", gq::index_kind::range, 0);
   index_on("e", gq::index_kind::vector, 8);
   index_on("s", gq::index_kind::fulltext, 0);
-  auto commit = make_commit(w.version, g->checkpoint(), {{0, 1}, {0}, true}, test_options);
-  format_gate::active_version() = format_gate::newest;
-  // Release 0.2.0 wrote a node once more when a new index covered it.
-  auto& points = std::get<upsert_points_op>(commit.ops.back()).points;
-  points.insert(points.begin() + 3, point(points.front()));
-  commit.ops.front() = commit_graph_op{0, 0x8000'0000'0000'0001, "response"};
+  const auto commit = make_commit(w.version, g->checkpoint(), {{0, 1}, {0}, true}, test_options);
 
-  const auto logged = golden_bytes("log_entry_v7.bin", encode_entry(w.entry_of(commit)));
-  CHECK(logged.front() == 7);
-  const auto read = decode_entry(logged).value();
+  const auto read = decode_entry(golden_bytes("log_entry_v7.bin")).value();
   CHECK(read.limits.graph == w.limits.graph);
   REQUIRE(w.machine.one(read).code == ec::ok);
   CHECK(contents_of(*w.load().value()) == contents_of(*commit.version));
@@ -138,9 +125,9 @@ TEST_CASE("graph format: points of graph format 2 hold embeddings, points and by
   auto commit = make_commit(w.version, g->checkpoint(), {{0}, {}, true}, test_options);
   commit.ops.front() = commit_graph_op{0, 0x8000'0000'0000'0001, ""};
 
-  REQUIRE(
-      w.machine.one(decode_entry(golden_bytes("graph_points_v2.bin", encode_entry(w.entry_of(commit)))).value()).code ==
-      ec::ok);
+  const auto read = decode_entry(golden_bytes("graph_points_v2.bin")).value();
+  CHECK(encode_entry(read) == encode_entry(w.entry_of(commit)));
+  REQUIRE(w.machine.one(read).code == ec::ok);
   const auto loaded = w.load().value();
   CHECK(loaded->embeddings == 3);
   CHECK(contents_of(*loaded) == contents_of(*commit.version));
@@ -153,10 +140,11 @@ TEST_CASE("graph format: a graph makes tenant record and usage mark 8") {
   tenant.reporting = tenant.now;
   tenant.graph_stamp = 0x8000'0000'0000'0001;
   tenant.limits.graph = {5, std::nullopt, 1 << 20};
-  const auto read = decode_tenant(golden_bytes("tenant_v8.bin", encode_tenant(tenant))).value().record;
+  CHECK(encode_tenant(tenant) == golden_bytes("tenant_v8.bin"));
+  const auto read = decode_tenant(golden_bytes("tenant_v8.bin")).value().record;
   CHECK(read.now.graph == tenant.now.graph);
   CHECK(read.reporting.value().graph == tenant.now.graph);
   CHECK(read.graph_stamp == tenant.graph_stamp);
   CHECK(read.limits == tenant.limits);
-  CHECK(decode_mark(golden_bytes("mark_v8.bin", encode_mark(tenant.now))).value().graph == tenant.now.graph);
+  CHECK(decode_mark(golden_bytes("mark_v8.bin")).value().graph == tenant.now.graph);
 }

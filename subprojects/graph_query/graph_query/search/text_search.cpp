@@ -21,42 +21,35 @@ double inverse_frequency(const text_index::field& field, std::size_t documents_w
   return std::log(1 + (static_cast<double>(field.documents) - with_term + 0.5) / (with_term + 0.5));
 }
 
-/// A field of an index, with the way in which that scores.
-struct scored_field {
-  const text_index::field& field;
-  bool like_lucene;
+/// Lucene keeps a length in one byte: beyond 24, the four highest bits of the rest.
+double stored_length(std::uint32_t length) {
+  constexpr std::uint32_t exact = 24, bits = 4;
+  if (length < exact) return length;
+  const auto dropped = std::max<std::uint32_t>(std::bit_width(length - exact), bits) - bits;
+  return exact + ((length - exact) >> dropped << dropped);
+}
 
-  /// Lucene keeps a length in one byte: beyond 24, the four highest bits of the rest.
-  double stored_length(std::uint32_t length) const {
-    constexpr std::uint32_t exact = 24, bits = 4;
-    if (!like_lucene || length < exact) return length;
-    const auto dropped = std::max<std::uint32_t>(std::bit_width(length - exact), bits) - bits;
-    return exact + ((length - exact) >> dropped << dropped);
-  }
+double bm25(const text_index::field& field, double idf, double count, std::uint32_t length) {
+  constexpr double k1 = 1.2;
+  constexpr double b = 0.75;
+  const auto average_length = static_cast<double>(field.total_length) / static_cast<double>(field.documents);
+  return idf * count / (count + k1 * (1 - b) + k1 * b / average_length * stored_length(length));
+}
 
-  double bm25(double idf, double count, std::uint32_t length) const {
-    constexpr double k1 = 1.2;
-    constexpr double b = 0.75;
-    const auto average_length = static_cast<double>(field.total_length) / static_cast<double>(field.documents);
-    return idf * count * (like_lucene ? 1 : k1 + 1) /
-           (count + k1 * (1 - b) + k1 * b / average_length * stored_length(length));
-  }
-};
-
-scored_ids score_term(const scored_field& in, const std::string& term) {
+scored_ids score_term(const text_index::field& in, const std::string& term) {
   scored_ids found;
-  const auto* postings = in.field.terms.find(term);
+  const auto* postings = in.terms.find(term);
   if (!postings) return found;
-  const auto idf = inverse_frequency(in.field, postings->size());
+  const auto idf = inverse_frequency(in, postings->size());
   postings->scan([&](entity_id id, const text_index::posting& use) {
-    found.append(id, in.bm25(idf, use.count, use.length));
+    found.append(id, bm25(in, idf, use.count, use.length));
     return true;
   });
   return found;
 }
 
 /// Scores as one term all those that begin with `prefix` and have a weight above 0. Unless `ranks`, all score 1.
-scored_ids score_alike(const scored_field& in, const std::string& prefix, bool ranks,
+scored_ids score_alike(const text_index::field& in, const std::string& prefix, bool ranks,
                        function_ref<double(const std::string&, std::u32string_view)> weight_of) {
   struct occurrence {
     entity_id id;
@@ -66,19 +59,19 @@ scored_ids score_alike(const scored_field& in, const std::string& prefix, bool r
   std::vector<occurrence> uses;
   reservation memory;
   std::u32string characters;
-  in.field.terms.scan([&](const std::string& term) { return term < prefix; },
-                      [&](const std::string& term, const text_index::posting_list& postings) {
-                        if (!term.starts_with(prefix)) return false;
-                        characters.clear();
-                        append_code_points(characters, term);
-                        const auto weight = weight_of(term, characters);
-                        return weight == 0 || postings.scan([&](entity_id id, const text_index::posting& use) {
-                          uses.push_back({id, weight * use.count, use.length});
-                          memory.grow_to(2 * uses.capacity() * sizeof(occurrence));
-                          budget::spend();
-                          return true;
-                        });
-                      });
+  in.terms.scan([&](const std::string& term) { return term < prefix; },
+                [&](const std::string& term, const text_index::posting_list& postings) {
+                  if (!term.starts_with(prefix)) return false;
+                  characters.clear();
+                  append_code_points(characters, term);
+                  const auto weight = weight_of(term, characters);
+                  return weight == 0 || postings.scan([&](entity_id id, const text_index::posting& use) {
+                    uses.push_back({id, weight * use.count, use.length});
+                    memory.grow_to(2 * uses.capacity() * sizeof(occurrence));
+                    budget::spend();
+                    return true;
+                  });
+                });
   std::stable_sort(uses.begin(), uses.end(), [](const occurrence& a, const occurrence& b) {
     budget::spend();
     return a.id < b.id;
@@ -92,9 +85,9 @@ scored_ids score_alike(const scored_field& in, const std::string& prefix, bool r
     }
   }
   scored_ids found;
-  const auto idf = inverse_frequency(in.field, documents);
+  const auto idf = inverse_frequency(in, documents);
   for (const auto& use : std::span(uses).first(documents))
-    found.append(use.id, ranks ? in.bm25(idf, use.count, use.length) : 1);
+    found.append(use.id, ranks ? bm25(in, idf, use.count, use.length) : 1);
   return found;
 }
 
@@ -150,9 +143,9 @@ class text_searcher {
     if (terms.empty()) return std::nullopt;
     return in_fields(clause, [&](std::size_t field) {
       if (clause.kind == text_query::shape::phrase && terms.size() > 1) return score_phrase(field, terms, clause.edits);
-      auto found = score_term(scored(field), terms[0]);
+      auto found = score_term(fields_[field], terms[0]);
       for (const auto& term : std::span(terms).subspan(1))
-        found.combine(operation::either, score_term(scored(field), term));
+        found.combine(operation::either, score_term(fields_[field], term));
       return found;
     });
   }
@@ -193,8 +186,7 @@ class text_searcher {
     const auto weight_of = [&](const std::string&, std::u32string_view term) {
       return is_prefix || matches_wildcards(pattern, term) ? 1.0 : 0.0;
     };
-    return in_fields(
-        clause, [&](std::size_t field) { return score_alike(scored(field), prefix, !index_.like_lucene, weight_of); });
+    return in_fields(clause, [&](std::size_t field) { return score_alike(fields_[field], prefix, false, weight_of); });
   }
 
   scored_ids search_fuzzy(const text_query& clause) {
@@ -204,12 +196,12 @@ class text_searcher {
       const auto edits = edit_distance(word, term, clause.edits);
       return edits ? 1.0 / (1 + *edits) : 0.0;
     };
-    return in_fields(clause, [&](std::size_t field) { return score_alike(scored(field), "", true, weight_of); });
+    return in_fields(clause, [&](std::size_t field) { return score_alike(fields_[field], "", true, weight_of); });
   }
 
   scored_ids search_terms(const text_query& clause, function_ref<bool(const std::string&)> matches) const {
     const auto weight_of = [&](const std::string& term, std::u32string_view) { return matches(term) ? 1.0 : 0.0; };
-    return in_fields(clause, [&](std::size_t field) { return score_alike(scored(field), "", false, weight_of); });
+    return in_fields(clause, [&](std::size_t field) { return score_alike(fields_[field], "", false, weight_of); });
   }
 
   scored_ids search_regex(const text_query& clause) const {
@@ -225,8 +217,6 @@ class text_searcher {
              (high == "*" || term < high || (term == high && clause.wildcards[1] == ']'));
     });
   }
-
-  scored_field scored(std::size_t field) const { return {fields_[field], index_.like_lucene}; }
 
   scored_ids in_fields(const text_query& clause, function_ref<scored_ids(std::size_t)> search_field) const {
     scored_ids found;
@@ -258,7 +248,7 @@ class text_searcher {
                     [&](const std::string& text) {
                       count += slop == 0 ? count_phrase(text, terms) : count_loose_phrase(text, terms, slop);
                     });
-      if (count > 0) found.append(id, scored(field_number).bm25(idf, count, use.length));
+      if (count > 0) found.append(id, bm25(fields_[field_number], idf, count, use.length));
       return true;
     });
     return found;
@@ -268,14 +258,13 @@ class text_searcher {
     std::uint32_t count = 0;
     // How many terms each occurrence that may be under way has matched.
     std::vector<std::size_t> begun;
-    g_.analyzers()->terms({index_.analyzer, index_.like_lucene}, text, text_analyzers::role::query,
-                          [&](std::string_view term) {
-                            begun.push_back(0);
-                            budget::spend(begun.size());
-                            std::erase_if(begun, [&](std::size_t matched) { return phrase[matched] != term; });
-                            for (auto& matched : begun) ++matched;
-                            count += static_cast<std::uint32_t>(std::erase(begun, phrase.size()));
-                          });
+    g_.analyzers()->terms(index_.analyzer, text, text_analyzers::role::query, [&](std::string_view term) {
+      begun.push_back(0);
+      budget::spend(begun.size());
+      std::erase_if(begun, [&](std::size_t matched) { return phrase[matched] != term; });
+      for (auto& matched : begun) ++matched;
+      count += static_cast<std::uint32_t>(std::erase(begun, phrase.size()));
+    });
     return count;
   }
 
@@ -285,27 +274,25 @@ class text_searcher {
     std::vector<std::vector<std::int64_t>> starts(phrase.size());
     reservation memory;
     std::int64_t place = 0;
-    g_.analyzers()->terms({index_.analyzer, index_.like_lucene}, text, text_analyzers::role::query,
-                          [&](std::string_view term) {
-                            budget::spend(phrase.size());
-                            for (std::size_t i = 0; i < phrase.size(); ++i) {
-                              if (phrase[i] != term) continue;
-                              memory.add(2 * sizeof(place));
-                              starts[i].push_back(place - static_cast<std::int64_t>(i));
-                            }
-                            ++place;
-                          });
+    g_.analyzers()->terms(index_.analyzer, text, text_analyzers::role::query, [&](std::string_view term) {
+      budget::spend(phrase.size());
+      for (std::size_t i = 0; i < phrase.size(); ++i) {
+        if (phrase[i] != term) continue;
+        memory.add(2 * sizeof(place));
+        starts[i].push_back(place - static_cast<std::int64_t>(i));
+      }
+      ++place;
+    });
     return count_windows(starts, slop);
   }
 
   term_list terms_of(std::string_view text) {
     term_list terms;
     budget::spend_on_bytes(text.size());
-    g_.analyzers()->terms({analyzer_, index_.like_lucene}, text, text_analyzers::role::query,
-                          [&](std::string_view term) {
-                            memory_.add(2 * sizeof(std::string) + term.size());
-                            terms.emplace_back(term);
-                          });
+    g_.analyzers()->terms(analyzer_, text, text_analyzers::role::query, [&](std::string_view term) {
+      memory_.add(2 * sizeof(std::string) + term.size());
+      terms.emplace_back(term);
+    });
     return terms;
   }
 

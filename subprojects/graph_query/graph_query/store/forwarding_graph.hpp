@@ -62,7 +62,6 @@ class forwarding_graph : public graph {
   void return_ids(entity_kind kind, entity_id first, entity_id end) noexcept override {
     inner_.return_ids(kind, first, end);
   }
-  bool has_new_formats() const override { return inner_.has_new_formats(); }
 
  protected:
   graph& inner() const { return inner_; }

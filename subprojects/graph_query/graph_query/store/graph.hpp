@@ -90,8 +90,6 @@ struct index_definition {
   vector_similarity similarity = vector_similarity::cosine;
   /// Of a full-text index.
   std::string analyzer = {};
-  /// It scores, and drops stop words, as Lucene does. Those of release 0.2.0 do neither.
-  bool like_lucene = false;
   /// Of a vector index. 0 leaves them to the node.
   std::uint32_t hnsw_m = 0, hnsw_ef_construction = 0;
 
@@ -174,8 +172,6 @@ class graph {
   bool scan_indexed(const index_definition& index, id_visitor visit) const;
   /// Of a full-text index.
   virtual const text_index& postings(std::string_view name) const = 0;
-  /// False while release 0.2.0 must be able to read it.
-  virtual bool has_new_formats() const = 0;
   /// Null if the graph can have no full-text index.
   virtual const text_analyzers* analyzers() const = 0;
 

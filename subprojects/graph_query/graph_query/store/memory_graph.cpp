@@ -120,7 +120,6 @@ struct memory_graph::contents {
   std::shared_ptr<std::array<std::atomic<entity_id>, 2>> id_source =
       std::make_shared<std::array<std::atomic<entity_id>, 2>>();
   const text_analyzers* analyzers = nullptr;
-  bool (*is_upgraded)() = nullptr;
   persistent_array<node_slot, 512> nodes;
   persistent_array<relationship_slot, 1024> relationships;
   adjacency outgoing, incoming;
@@ -174,13 +173,9 @@ void memory_graph::contents::derive(entity_kind kind, entity_id id, const entity
   next = std::max(next, id + 1);
 }
 
-memory_graph::memory_graph(const text_analyzers* analyzers, bool (*is_upgraded)())
-    : contents_(std::make_unique<contents>()) {
+memory_graph::memory_graph(const text_analyzers* analyzers) : contents_(std::make_unique<contents>()) {
   contents_->analyzers = analyzers;
-  contents_->is_upgraded = is_upgraded;
 }
-
-bool memory_graph::has_new_formats() const { return !contents_->is_upgraded || contents_->is_upgraded(); }
 
 memory_graph::memory_graph(const memory_graph& other) : contents_(std::make_unique<contents>(*other.contents_)) {}
 

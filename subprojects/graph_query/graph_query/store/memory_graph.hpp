@@ -16,8 +16,7 @@ namespace waggle::graph_query {
 class memory_graph final : public graph {
  public:
   /// The analyzers outlive the graph and its forks. Without any, full-text indexes are refused.
-  /// Without `is_upgraded`, it always has the new formats.
-  explicit memory_graph(const text_analyzers* analyzers = nullptr, bool (*is_upgraded)() = nullptr);
+  explicit memory_graph(const text_analyzers* analyzers = nullptr);
   ~memory_graph() override;
   memory_graph& operator=(const memory_graph&) = delete;
 
@@ -72,7 +71,6 @@ class memory_graph final : public graph {
   entity_id next_id(entity_kind kind) const override;
   entity_id take_id(entity_kind kind) override;
   void return_ids(entity_kind kind, entity_id first, entity_id end) noexcept override;
-  bool has_new_formats() const override;
   void put(entity_id id, node_record record) override;
   void put(entity_id id, relationship_record record) override;
   void erase(entity_kind kind, entity_id id) override;

@@ -13,18 +13,12 @@ class text_analyzers {
  public:
   enum class role : std::uint8_t { document, query };
 
-  struct choice {
-    std::string_view name;
-    /// As in `index_definition`.
-    bool like_lucene;
-  };
-
   virtual ~text_analyzers() = default;
 
   virtual std::vector<std::string> names() const = 0;
   virtual std::string default_name() const = 0;
   /// In the order of the text. The same input always gives the same terms. `visit` may throw.
-  virtual void terms(const choice& analyzer, std::string_view text, role use,
+  virtual void terms(std::string_view analyzer, std::string_view text, role use,
                      function_ref<void(std::string_view term)> visit) const = 0;
 };
 

@@ -35,8 +35,7 @@ class text_index::document {
  public:
   document(const index_definition& index, const text_analyzers& analyzers, const value& property) {
     for_each_text(property, [&](const std::string& text) {
-      analyzers.terms({index.analyzer, index.like_lucene}, text, text_analyzers::role::document,
-                      [&](std::string_view term) { take(term); });
+      analyzers.terms(index.analyzer, text, text_analyzers::role::document, [&](std::string_view term) { take(term); });
     });
   }
 

@@ -42,14 +42,6 @@ value storable(const std::string& key, const value& v) {
   return value::list(std::move(floats));
 }
 
-void require_new_formats(const graph& g, std::string_view feature) {
-  if (!g.has_new_formats())
-    fail(errors::not_finalized,
-         "{} needs a format that an earlier version cannot read; upgrade all nodes first, then run `wagglectl upgrade "
-         "finalize`",
-         feature);
-}
-
 /// Returns how many were new.
 std::int64_t append_new(std::vector<token>& labels, const std::vector<token>& more) {
   const auto before = std::ssize(labels);
@@ -96,7 +88,7 @@ token graph_writer::intern(std::string_view name) {
 template <class Record>
 void graph_writer::put(entity_id id, Record record) {
   for (auto& p : record.properties) {
-    if (!can_be_embedding(p.content) || !graph_.has_new_formats()) continue;
+    if (!can_be_embedding(p.content)) continue;
     p.content = as_embedding(p.content);
     memory_.add(p.content.as_embedding().shape.bytes());
     embedding_bytes_ += p.content.as_embedding().shape.bytes();
@@ -151,8 +143,6 @@ void graph_writer::assign(property_list& list, token key, const value& content) 
     list.erase(at, at + 1);
     return;
   }
-  if (const auto items = items_or_itself(content); !items.empty() && items[0].is_in(types::point | types::bytes))
-    require_new_formats(graph_, "A point or a byte array");
   auto stored = content.is_in(types::scalar) ? content : storable(graph_.token_name(key), content);
   if (present) {
     at->content = std::move(stored);
@@ -279,16 +269,12 @@ void graph_writer::erase(const value& entity, bool detach) {
 }
 
 void graph_writer::create_index(index_definition index, bool unless_exists) {
-  if (const auto* analyzers = graph_.analyzers(); analyzers && index.kind == index_kind::fulltext) {
-    if (index.analyzer.empty()) index.analyzer = analyzers->default_name();
-    index.like_lucene = graph_.has_new_formats();
-  }
+  if (const auto* analyzers = graph_.analyzers();
+      analyzers && index.kind == index_kind::fulltext && index.analyzer.empty())
+    index.analyzer = analyzers->default_name();
   graph_.depend_on_schema();
   check_definition(graph_, index);
   if (!is_new_index(graph_, index, unless_exists)) return;
-  if (index.kind > index_kind::fulltext || (index.kind == index_kind::vector && index.dimensions == 0) ||
-      index.hnsw_m != 0 || index.hnsw_ef_construction != 0)
-    require_new_formats(graph_, "This index");
   if (graph_.indexes().size() >= limits::indexes)
     fail(errors::too_many_indexes, "A graph has at most {} indexes and constraints", limits::indexes);
   if (index.name.empty()) index.name = generated_name(graph_, index);

@@ -1,6 +1,6 @@
 #include "tools/wagglectl/import/text_decoder.hpp"
 
-#include <uchardet.h>
+#include <uchardet/uchardet.h>
 
 #include <algorithm>
 #include <cstdint>

@@ -72,3 +72,8 @@ def test_a_named_id_column_must_exist(client, ctl, tmp_path):
 
 def test_a_vector_in_place_of_the_text_suggests_the_option(ctl):
     assert "--vector" in ctl("search", "shop", "[1,0]", code=2)
+
+
+def test_a_drill_takes_a_collection_without_vectors(client, ctl):
+    client.ok("POST", "/collections/notes/points", {"points": [{"id": "a", "text": "Bees dance."}]})
+    assert "1 collections with 1 vectors were restored and verified" in ctl("backup", "drill", create(client)["id"])

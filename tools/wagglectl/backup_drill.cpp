@@ -47,7 +47,7 @@ class reader {
     static_cast<void>((*root)["total"].get_uint64(total));
     if ((*root)["vectors"].size() == 0) return std::optional<std::pair<std::string, std::string>>();
     const json_value point(*(*root)["vectors"].as_array().begin());
-    return std::optional(std::pair(std::string(text_of(point["id"])), point["data"].to_text()));
+    return std::optional(std::pair(std::string(text_of(point["id"])), point["vector"].to_text()));
   }
 
   outcome<hits> search(const users_collection& collection, const std::string& vector) {
@@ -112,6 +112,7 @@ outcome<search_comparison> compare_searches(const command_context& context, cons
     if (!point) return point.error();
     if (!*point) break;
     const auto& [id, vector] = **point;
+    if (vector == "[]") continue;  // keyword scores change with any write to the original
     const auto before = from.search(original, vector);
     if (!before && (before.error().code == exit_code::not_found || is_damaged(before.error()))) return out;
     if (!before) return before.error();

@@ -17,7 +17,7 @@ scripted_node::handler node_whose_copy(std::string found, std::string payload) {
     if (has(r.target, "/hub/backups/")) return {200, R"({"backup":{"collections":["docs"],"vector_count":2}})"};
     if (has(r.target, "/hub/jobs/"))
       return {200, R"({"job":{"state":"completed","restore_result":{"collections_restored":["drill-x"],"collections_skipped":[],"errors":[],"vectors_restored":2}}})"};
-    if (has(r.target, "/vectors?")) return {200, R"({"total":2,"vectors":[{"id":"a","data":[1,0]}]})"};
+    if (has(r.target, "/vectors?")) return {200, R"({"total":2,"vectors":[{"id":"a","vector":[1,0]}]})"};
     if (has(r.target, "/query")) return {200, R"({"results":[{"id":"a","score":1},{"id":")" + (copy ? found : "b") + R"(","score":0.5}]})"};
     return {200, R"({"vector":[0,1],"payload":)" + (copy ? payload : "null") + "}"};
   };

@@ -10,4 +10,8 @@ namespace waggle::grpc {
 /// For `http_options::protocol`. `routes` must outlive every run of the server's contexts.
 listener_protocol protocol_for(rest::codec_handler& routes, const qdrant::collection_services& services);
 
+/// A call that another node has forwarded: its target is the method's path, and its body the message.
+boost::asio::awaitable<http_response> serve_forwarded(http_request& request, rest::codec_handler& routes,
+                                                      const qdrant::collection_services& services);
+
 }  // namespace waggle::grpc

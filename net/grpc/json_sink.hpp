@@ -1,6 +1,6 @@
 #pragma once
-// Writes a JSON text like `json_writer`, or only measures it. A call is limited and metered by the size of its JSON
-// form, whether or not that is ever written. One thread.
+// Writes a JSON text like `json_writer`, or only measures it. What a call may take in memory goes by the size of its
+// JSON form, whether or not that is ever written. One thread.
 #include <algorithm>
 #include <concepts>
 #include <string>

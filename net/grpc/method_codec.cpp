@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "net/grpc/connection.hpp"
 #include "net/grpc/protobuf_results.hpp"
 #include "net/grpc/request_decoder.hpp"
+#include "net/http/error_body.hpp"
 #include "net/http/target.hpp"
 #include "net/qdrant/point_reads.hpp"
 #include "net/qdrant/point_writes.hpp"
@@ -37,16 +39,21 @@ result<rest::json_form> method_codec::check(http_request& request, std::size_t j
   if (!checked) return checked.error();
   if (called_.is_health_check())
     if (const auto known = check_service(request.body); !known) return known.error();
-  // The segments are read from the target, as the leader reads them if the request is forwarded.
   request.target = std::move(checked->target);
+  request.grpc_method = called_.path;
   std::string_view authority;
   if (const auto read = read_target(request, authority); !read) return read.error();
   const auto& body = checked->body;
   request_json_bytes_ = body.bytes;
-  // A request id is bound to the hash of the JSON, on every node.
-  const bool needed =
-      typed_ == nullptr || body.depth >= limits::json_depth_max || request.header("x-waggle-request-id");
-  return rest::json_form{body.bytes, body.values, needed};
+  too_deep_ = body.depth >= limits::json_depth_max;
+  return rest::json_form{body.bytes, body.values};
+}
+
+bool method_codec::can_serve(const http_request& request) const {
+  if (typed_ == nullptr || too_deep_) return false;
+  // Each step of a batch is remembered under the hash of its JSON. With another hash, a retry would be applied again.
+  const auto* write = std::get_if<qdrant::request_kind>(typed_);
+  return write == nullptr || *write != qdrant::request_kind::write || !request.header("x-waggle-request-id");
 }
 
 void method_codec::translate(http_request& request) {
@@ -54,6 +61,7 @@ void method_codec::translate(http_request& request) {
   json.reserve(request_json_bytes_ + json_parser::padding);
   translate_request(called_, request.body, json);
   request.body = std::move(json);
+  request.grpc_method = {};
 }
 
 rest::answer method_codec::serve(rest::handler_context& context) {
@@ -87,7 +95,7 @@ rest::answer method_codec::serve_read(rest::handler_context& context, qdrant::re
   });
   if (const auto done = co_await std::move(decoding); !done) co_return done.error();
   if (!request) co_return co_await serve_translated(context);
-  protobuf_results results(form, c.http(), response_json_bytes_);
+  protobuf_results results(form, c.http());
   const auto timeout_s = qdrant::timeout_of(c.http(), {}).value();
   co_return co_await qdrant::run_read(c, *in, *request, results, timeout_s);
 }
@@ -118,18 +126,14 @@ rest::answer method_codec::serve_write(rest::handler_context& context, qdrant::r
   if (kind != qdrant::request_kind::write) {
     const auto id = co_await qdrant::write_one(c, *in, requests->front(), timeout_s);
     if (!id) co_return id.error();
-    co_return written_response(c.http(), std::span(&*id, 1), false, response_json_bytes_);
+    co_return written_response(c.http(), std::span(&*id, 1));
   }
   std::vector<qdrant::batched_write> batch(requests->size());
   for (std::size_t i = 0; i < batch.size(); ++i) batch[i].request = std::move((*requests)[i]);
   requests.reset();
   const auto ids = co_await qdrant::write_all(c, *in, batch, timeout_s);
   if (!ids) co_return ids.error();
-  co_return written_response(c.http(), *ids, true, response_json_bytes_);
-}
-
-std::optional<std::size_t> method_codec::json_bytes_of(const http_response& response) const {
-  return response.content_type == message_content_type ? std::optional(response_json_bytes_) : std::nullopt;
+  co_return written_response(c.http(), *ids);
 }
 
 result<void> method_codec::encode(const http_request& request, http_response& response) const {
@@ -145,6 +149,16 @@ result<void> method_codec::encode(const http_request& request, http_response& re
       encode_response(*called_.response, *json, vector_fields_for(request.header("user-agent").value_or("")));
   response.content_type = message_content_type;
   return {};
+}
+
+boost::asio::awaitable<http_response> serve_forwarded(http_request& request, rest::codec_handler& routes,
+                                                      const qdrant::collection_services& services) {
+  const auto* called = find_method(request.target);
+  if (called == nullptr) co_return error_response(failure(ec::route_not_found), request.correlation_id);
+  request.method = called->verb;
+  request.segments = called->segments;
+  method_codec codec(*called, services);
+  co_return co_await routes.handle_encoded(request, codec);
 }
 
 }  // namespace waggle::grpc

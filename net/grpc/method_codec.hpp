@@ -16,9 +16,9 @@ class method_codec final : public rest::request_codec {
       : called_(called), typed_(typed_form_of(called)), services_(services) {}
 
   result<rest::json_form> check(http_request& request, std::size_t json_bytes_max) override;
+  bool can_serve(const http_request& request) const override;
   void translate(http_request& request) override;
   rest::answer serve(rest::handler_context& context) override;
-  std::optional<std::size_t> json_bytes_of(const http_response& response) const override;
   result<void> encode(const http_request& request, http_response& response) const override;
 
  private:
@@ -29,7 +29,8 @@ class method_codec final : public rest::request_codec {
   const method& called_;
   const typed_method* typed_;
   const qdrant::collection_services& services_;
-  std::size_t request_json_bytes_ = 0, response_json_bytes_ = 0;
+  std::size_t request_json_bytes_ = 0;
+  bool too_deep_ = false;  ///< for the JSON parser, which words the refusal
 };
 
 }  // namespace waggle::grpc

@@ -4,11 +4,9 @@
 
 #include "base/json.hpp"
 #include "net/grpc/schema.hpp"
+#include "net/http/protocol_header.hpp"
 
 namespace waggle::grpc {
-
-/// Of a response whose body is a message. Any other response is an error.
-inline constexpr std::string_view message_content_type = "application/grpc";
 
 /// Qdrant's clients before 1.16 read a vector only from the deprecated fields of VectorOutput.
 enum class vector_fields : std::uint8_t { current, also_deprecated };

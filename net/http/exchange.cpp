@@ -43,6 +43,7 @@ void exchange::begin_request() {
   request_.identified_before = false;
   request_.refused_as = nullptr;
   request_.from_peer = false;
+  request_.grpc_method = {};
   request_.protocol = "rest";
   request_.correlation_id.clear();
   cors_origin_ = {};

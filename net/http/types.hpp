@@ -111,6 +111,7 @@ struct http_request {
   std::shared_ptr<const principal> refused_as;  ///< who has proven itself, and named a user whom it may not act for: for the audit log alone
   bool from_peer = false;  ///< another node of the cluster has passed it on: it goes no further
   std::string_view protocol = "rest";  ///< that the client spoke, whose request became this one
+  std::string_view grpc_method;        ///< its path, while the body is a gRPC message; static storage
   std::string write_id;    ///< X-Waggle-Request-Id of a write that came without, when it may be sent twice
   std::int64_t arrived_steady_us = 0;   ///< when the head was complete; of an incomplete one, when it began
   std::int64_t deadline_steady_us = 0;  ///< the handler answers DEADLINE_EXCEEDED when this passes

@@ -103,7 +103,9 @@ boost::asio::awaitable<http_response> peer_door::handle(http_request& request) {
     if (!request.header(peer_wire::streams_header)) request.stream = nullptr;
     const auto* members = members_.load();
     const auto ticket = members && request.method != "GET" ? members->proposal_ticket() : nullptr;
-    co_return co_await clients->handle(request);
+    if (request.header(protocol_header) != grpc_message_protocol) co_return co_await clients->handle(request);
+    request.protocol = grpc_protocol;
+    co_return co_await grpc_(request);
   }
   if (request.unread)
     if (auto came = co_await request.unread->read(sender::known); !came) co_return plain(400);

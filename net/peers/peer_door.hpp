@@ -46,6 +46,9 @@ class peer_door final : public http_handler {
   void answer_about_costs(questions answer) { costs_ = std::move(answer); }
   /// The same about segment files.
   void answer_about_segments(questions answer) { segments_ = std::move(answer); }
+  /// Serves forwarded gRPC calls. Before `open`.
+  using call_server = std::function<boost::asio::awaitable<http_response>(http_request&)>;
+  void serve_grpc_by(call_server server) { grpc_ = std::move(server); }
   boost::asio::awaitable<http_response> handle(http_request& request) override;
 
  private:
@@ -70,6 +73,7 @@ class peer_door final : public http_handler {
   cluster_audit* audit_ = nullptr;
   state_comparison* states_ = nullptr;
   std::atomic<http_handler*> clients_{nullptr};
+  call_server grpc_;
   std::atomic<membership*> members_{nullptr};
 };
 

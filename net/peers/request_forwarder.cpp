@@ -46,6 +46,8 @@ http_response response_of(http_client_reply reply) {
   for (auto& h : reply.headers) {
     if (equals_ignoring_case(h.name, "Content-Type") && h.value == "application/json")
       out.content_type = "application/json";
+    else if (equals_ignoring_case(h.name, "Content-Type") && h.value == message_content_type)
+      out.content_type = message_content_type;
     else if (equals_ignoring_case(h.name, "Cache-Control") && h.value == "no-store")
       out.no_store = true;
     else if (!is_standard(h.name))
@@ -106,8 +108,8 @@ boost::asio::awaitable<result<http_client_reply>> request_forwarder::pass(std::u
                                                                           std::vector<http_header> headers,
                                                                           std::shared_ptr<passed_stream> pieces) {
   http_client_request out;
-  out.method = request.method;
-  out.url.target = request.target;
+  out.method = request.grpc_method.empty() ? std::string_view(request.method) : "POST";
+  out.url.target = request.grpc_method.empty() ? std::string_view(request.target) : request.grpc_method;
   out.headers = std::move(headers);
   out.body = request.body;
   out.timeout_ms = timeout_ms_until(request.deadline_steady_us);
@@ -229,7 +231,7 @@ boost::asio::awaitable<result<request_forwarder::place>> request_forwarder::find
         headers.push_back({"X-Correlation-ID", request.correlation_id});
         headers.push_back({std::string(peer_wire::client_header), request.client_address});
         if (request.protocol == grpc_protocol || request.protocol == bolt_protocol)
-          headers.push_back({std::string(protocol_header), std::string(request.protocol)});
+          headers.push_back({std::string(protocol_header), std::string(request.grpc_method.empty() ? request.protocol : grpc_message_protocol)});
         if (request.stream) headers.push_back({std::string(peer_wire::streams_header), "1"});
       }
       auto addressed = headers;

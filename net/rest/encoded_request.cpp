@@ -35,6 +35,7 @@ result<void> encoded_request::check() {
   const auto checked = codec_.check(request_, bytes_max);
   if (!checked) return checked.error();
   json_ = *checked;
+  message_bytes_ = request_.body.size();
   return {};
 }
 
@@ -53,15 +54,12 @@ boost::asio::awaitable<result<void>> encoded_request::decode(sender from, tenant
   // Whether the JSON is needed may turn out only in the handler, which must not wait for room then.
   if (const auto both = request_.body.size() + json_.bytes; both > request_memory::free_bytes)
     if (const auto room = co_await request_.memory->reserve_body(both, both); !room) co_return room;
-  if (json_.needed) co_return co_await read(from);
   co_return result<void>();
 }
 
-boost::asio::awaitable<result<void>> encoded_request::read(sender /*from*/) {
-  request_.unread = nullptr;
+boost::asio::awaitable<result<void>> encoded_request::translate() {
   return run_step(direction::decode, request_.body.size(), [this] {
-    codec_.translate(request_);
-    translated_ = true;
+    if (!std::exchange(translated_, true)) codec_.translate(request_);
     return result<void>();
   });
 }

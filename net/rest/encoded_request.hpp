@@ -11,7 +11,7 @@
 
 namespace waggle::rest {
 
-class encoded_request final : private http_body_source {
+class encoded_request {
  public:
   /// `json_bytes_max`: the largest body that a route takes.
   encoded_request(http_request& request, request_codec& codec, runtime& rt, std::size_t json_bytes_max)
@@ -20,19 +20,17 @@ class encoded_request final : private http_body_source {
   /// Reads and checks the message, once, and gives `match` the names in its path.
   boost::asio::awaitable<result<void>> decode(sender from, tenant_id tenant, const route_table& table,
                                               route_match& match);
-  /// For `http_request::unread`, while the request may be forwarded: reading translates the message.
-  http_body_source* json_source() { return translated_ ? nullptr : this; }
+  /// Replaces the message with its route's JSON, once.
+  boost::asio::awaitable<result<void>> translate();
+  bool needs_translation() const { return !translated_ && !codec_.can_serve(request_); }
+  std::size_t message_bytes() const { return message_bytes_; }
   const json_form& json() const { return json_; }
 
   /// The codec, if it serves the request in place of the route's handler.
   request_codec* server() const { return translated_ ? nullptr : &codec_; }
-  std::optional<std::size_t> json_bytes_of(const http_response& response) const {
-    return codec_.json_bytes_of(response);
-  }
   boost::asio::awaitable<result<void>> encode(http_response& response, tenant_id tenant);
 
  private:
-  boost::asio::awaitable<result<void>> read(sender from) override;
   enum class direction : std::uint8_t { decode, encode };
   boost::asio::awaitable<result<void>> run_step(direction what, std::size_t bytes, std::function<result<void>()> step);
   result<void> check();
@@ -43,6 +41,7 @@ class encoded_request final : private http_body_source {
   const std::size_t json_bytes_max_;
   tenant_id tenant_;
   json_form json_;
+  std::size_t message_bytes_ = 0;
   bool decoded_ = false, translated_ = false;
 };
 

@@ -25,6 +25,7 @@
 #include "net/rest/route_shapes.hpp"
 #include "net/rest/vectorizer_prefix.hpp"
 #include "storage/apply/annex.hpp"
+#include "storage/format_gate.hpp"
 
 namespace waggle::rest {
 namespace {
@@ -142,14 +143,13 @@ boost::asio::awaitable<http_response> pipeline::serve(http_request& request, enc
   if (first)
     if (const auto recorded = co_await audit_->record(*audited, outcome.intent); !recorded) response = refuse(recorded.error(), request, match, outcome);
   in_flight_.add(-1);
-  const auto json_bytes = encoded ? encoded->json_bytes_of(response) : std::nullopt;
-  if (outcome.billed) {
-    tenants_.meter.count_bytes(*outcome.billed, outcome.body_bytes, json_bytes.value_or(response.body.size()));
-    tenants_.metrics.bytes(*outcome.billed, outcome.body_bytes, json_bytes.value_or(response.body.size()));
-  }
   const auto owner = outcome.who ? outcome.who->tenant.value_or(tenant_id()) : tenant_id();
-  if (encoded && !json_bytes)
+  if (encoded && response.content_type != message_content_type)
     if (const auto done = co_await encoded->encode(response, owner); !done) response = refuse(done.error(), request, match, outcome);
+  if (outcome.billed) {
+    tenants_.meter.count_bytes(*outcome.billed, outcome.body_bytes, response.body.size());
+    tenants_.metrics.bytes(*outcome.billed, outcome.body_bytes, response.body.size());
+  }
   request.memory->handled(response.body.size());
   count(match, request, response.status, outcome);
   tell_hub(request, ran, response.status, outcome);
@@ -232,7 +232,7 @@ boost::asio::awaitable<http_response> pipeline::answer_once(http_request& reques
   // Responses that nobody reads must not pile up. A write has happened by now, so its response is always sent.
   // Building a response takes twice its size, and this one is built. Encoding it takes its parsed form and the message.
   if (match.found && match.found->permission == 'R' && outcome.seen.permission_class == 0 && !(outcome.elsewhere && uses_graph(*match.found)))
-    if (const auto room = request.memory->reserve_answer(encoded && !encoded->json_bytes_of(*answer) ? 2 * answer->body.size() : answer->body.size() / 2); !room)
+    if (const auto room = request.memory->reserve_answer(encoded && answer->content_type != message_content_type ? 2 * answer->body.size() : answer->body.size() / 2); !room)
       co_return refuse(room.error(), request, match, outcome);
   if (!outcome.elsewhere) tell_tenant(outcome, *answer);
   co_return std::move(*answer);
@@ -304,6 +304,9 @@ boost::asio::awaitable<result<http_response>> pipeline::answer_as(principal_ptr 
   if (encoded) {
     auto decoding = encoded->decode(from, who->tenant.value_or(tenant_id()), table_, match);
     if (const auto decoded = co_await std::move(decoding); !decoded) co_return decoded.error();
+    // A node of 0.3.0 takes a forwarded call only as JSON, and binds a request id to the hash of that.
+    if (!format_gate::allows(format_gate::release_0_4) && !request.from_peer && (forwarder_ || request.header("X-Waggle-Request-Id")))
+      if (const auto done = co_await encoded->translate(); !done) co_return done.error();
   }
   const auto waits_for = forwarder_ && !is_for_any_node(*match.found, node_) ? std::optional(subject_of(match, *who, request)) : std::nullopt;
   if (waits_for) {
@@ -314,9 +317,7 @@ boost::asio::awaitable<result<http_response>> pipeline::answer_as(principal_ptr 
       if (!stale) co_return stale.error();
       if (*stale) access = request_forwarder::prefers_leader;
     }
-    if (encoded) request.unread = encoded->json_source();
     auto where = co_await forwarder_->find(request, *waits_for, access);
-    if (encoded) request.unread = nullptr;
     if (!where) co_return where.error();
     outcome.elsewhere = where->answer.has_value();
     if (where->answer) co_return std::move(*where->answer);
@@ -374,18 +375,21 @@ boost::asio::awaitable<result<http_response>> pipeline::answer_as(principal_ptr 
   // No GET has a use for one, whoever sends it.
   if (request.unread && match.found->method != "GET")
     if (auto came = co_await request.unread->read(from); !came) co_return came.error();
-  outcome.body_bytes = encoded ? encoded->json().bytes : request.body.size();
+  if (encoded && encoded->needs_translation())
+    if (const auto done = co_await encoded->translate(); !done) co_return done.error();
+  outcome.body_bytes = encoded ? encoded->message_bytes() : request.body.size();
+  const auto json_bytes = encoded ? encoded->json().bytes : outcome.body_bytes;
   // Public routes refuse a large body without parsing it.
-  if (outcome.body_bytes > request_memory::free_bytes && match.found->permission != 'P') {
+  if (json_bytes > request_memory::free_bytes && match.found->permission != 'P') {
     const std::size_t converted = calls_routes(*match.found) ? 2 * outcome.body_bytes : 0;
-    const auto needed = encoded ? decoding_bytes(outcome.body_bytes, encoded->json().values) : decoding_bytes(request.body) + converted;
+    const auto needed = encoded ? decoding_bytes(json_bytes, encoded->json().values) : decoding_bytes(request.body) + converted;
     if (const auto room = co_await request.memory->reserve_decoding(needed); !room) co_return room.error();
   }
   handler_context context{{scope, db_, request_config_, std::move(who), admission_}, scope, *this};
   journal_writes(scope, match, outcome);
   auto running = run(*match.found, context, *copies, counts ? &mine.limits : nullptr, outcome, encoded ? encoded->server() : nullptr);
   if (may_stream(*match.found)) co_return co_await std::move(running);
-  const handler_ticket ticket(db_.rt(), tenant, match.found->function, outcome.body_bytes);
+  const handler_ticket ticket(db_.rt(), tenant, match.found->function, json_bytes);
   auto scheduled = ticket.run(std::move(running));
   co_return co_await std::move(scheduled);
 }

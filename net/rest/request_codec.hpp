@@ -3,7 +3,6 @@
 // 0110). The call owns its codec. One thread at a time: the connection's, the handler's or a job's.
 #include <boost/asio/awaitable.hpp>
 #include <cstddef>
-#include <optional>
 
 #include "base/error.hpp"
 #include "net/http/types.hpp"
@@ -12,22 +11,21 @@ namespace waggle::rest {
 
 struct handler_context;
 
-/// The body that the route would get. Limits, reservations and metering go by it.
+/// The body that the route would get. Limits and reservations go by it.
 struct json_form {
   std::size_t bytes = 0, values = 0;
-  bool needed = true;  ///< the codec cannot serve the request itself
 };
 
 class request_codec {
  public:
   /// Checks the body, and fills in the target, its segments and its parameters.
   virtual result<json_form> check(http_request& request, std::size_t json_bytes_max) = 0;
+  /// Whether `serve` takes the checked request.
+  [[nodiscard]] virtual bool can_serve(const http_request& request) const = 0;
   /// Replaces the checked body with the route's JSON.
   virtual void translate(http_request& request) = 0;
   /// In place of the route's handler, for a body that has not been translated. The response is in either encoding.
   virtual boost::asio::awaitable<result<http_response>> serve(handler_context& context) = 0;
-  /// What a response in the client's encoding would take as JSON. None for any other.
-  virtual std::optional<std::size_t> json_bytes_of(const http_response& response) const = 0;
   /// Replaces the route's response with the client's. An error response stays as it is.
   virtual result<void> encode(const http_request& request, http_response& response) const = 0;
 

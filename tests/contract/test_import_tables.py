@@ -177,11 +177,28 @@ def test_a_matrix_without_a_header(importer):
     assert importer.vectors() == VECTORS
 
 
-def test_another_encoding_must_be_named(importer):
-    table = "id,text\na,пчела несёт мёд\n".encode("cp1251")
+@pytest.mark.parametrize(
+    "encoding, text",
+    [
+        ("cp1251", "пчела несёт мёд"),
+        ("cp1250", "Łódź"),
+        ("cp1250", "Pszczoły zimują w kłębie."),
+        ("cp1250", "Včely sbírají nektar z květů a nosí ho do úlu."),
+        ("cp1254", "Arılar çiçeklerden nektar toplar ve kovana taşır."),
+        ("iso-2022-jp", "ミツバチは春に花の蜜を集めます。"),
+    ],
+)
+def test_another_encoding_must_be_named(importer, encoding, text):
+    table = f"id,text\na,{text}\n".encode(encoding)
     assert "--encoding" in importer.refusal("t.csv", table)
-    importer.load("t.csv", table, "--encoding", "cp1251")
-    assert importer.payloads() == {"a": {"content": "пчела несёт мёд"}}
+    assert "guess" not in importer.load("t.csv", table, "--encoding", encoding)
+    assert importer.payloads() == {"a": {"content": text}}
+
+
+@pytest.mark.parametrize("text", ["«\xa0été\xa0» à\xa0côté", "it’s 5 €", "señor Muñoz"])
+def test_windows_1252_is_recognized_and_named(importer, text):
+    assert "Windows-1252 is a guess" in importer.load("t.csv", f"id,text\na,{text}\n".encode("cp1252"))
+    assert importer.payloads() == {"a": {"content": text}}
 
 
 @pytest.mark.parametrize(
@@ -217,13 +234,6 @@ def test_it_says_what_it_understood(importer):
     ]
     assert result.startswith("2 records into")
     importer.holds_the_insects(legs=6)
-
-
-def test_a_guessed_encoding_is_named(importer):
-    table = "id,text\na,Łódź\n".encode("cp1250")
-    assert "Windows-1252 is a guess" in importer.load("t.csv", table, "--dry-run")
-    assert "guess" not in importer.run("t.csv", "--encoding", "cp1250")
-    assert importer.payloads() == {"a": {"content": "Łódź"}}
 
 
 def test_a_stray_quote_that_joins_rows_is_reported(importer):

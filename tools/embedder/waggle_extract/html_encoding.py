@@ -1,60 +1,29 @@
-"""Decodes an HTML file by its byte order mark, its declaration or its bytes."""
+"""Decodes an HTML file. chardet reads its byte order mark and its declaration as browsers do, or else guesses."""
 
-import codecs
-import contextlib
-import re
+import chardet
 
-import charset_normalizer
+from .errors import ExtractError
 
-MARKS = {
-    codecs.BOM_UTF32_LE: "utf-32",
-    codecs.BOM_UTF32_BE: "utf-32",
-    codecs.BOM_UTF8: "utf-8-sig",
-    codecs.BOM_UTF16_LE: "utf-16",
-    codecs.BOM_UTF16_BE: "utf-16",
-    b"<\0": "utf-16-le",
-    b"\0<": "utf-16-be",
-}
-DECLARATION = re.compile(rb"""<(?:meta\s[^>]*?charset|\?xml\s[^>]*?encoding)\s*=\s*["']?\s*(?:x-)?([\w:.-]+)""", re.I)
-# Browsers read these labels as larger encodings (WHATWG Encoding Standard).
-SUPERSETS = {"ascii": "cp1252", "iso8859-1": "cp1252", "iso8859-9": "cp1254", "shift_jis": "cp932", "euc_kr": "cp949"}
-SUPERSETS |= {"gb2312": "gb18030", "gbk": "gb18030"}
-SAMPLE_BYTES = 256 * 1024
-
-
-def _declared(data: bytes) -> str | None:
-    with contextlib.suppress(LookupError, ValueError):
-        if found := DECLARATION.search(data[:8192]):
-            name = codecs.lookup(found[1].decode()).name
-            # A declaration that could be read as ASCII is wrong if its encoding reads it differently.
-            if found[0].decode(name, "replace") == found[0].decode("ascii", "replace") and not name.startswith("utf"):
-                return SUPERSETS.get(name, name)
-    return None
-
-
-def _guessed(data: bytes) -> str:
-    """Western text has few accents in a row, and statistics often mistake a short one for another Latin encoding."""
-    runs = re.findall(rb"[\x80-\xff]+", data)
-    if sum(len(run) for run in runs if len(run) > 2) * 4 < sum(map(len, runs)):
-        return "cp1252"
-    best = charset_normalizer.from_bytes(re.sub(rb"<[^<>]*>", b" ", data)[:SAMPLE_BYTES]).best()
-    return str(best.encoding) if best else "cp1252"
+GUESSED_BELOW = 0.9
+UNSURE_BELOW = 0.1
 
 
 def decode_html(data: bytes, warnings: list[str]) -> str:
-    encoding = next((name for mark, name in MARKS.items() if data.startswith(mark)), None)
-    if encoding is None:
-        # Other encodings are hardly ever valid UTF-8, whereas editors convert files and keep their declarations.
-        text = data.decode(errors="replace")
-        invalid = text.count("\ufffd") - data.count("\ufffd".encode())
-        beyond_ascii = len(text) - len(text.encode("ascii", "ignore"))
-        encoding = "utf-8" if invalid * 4 < beyond_ascii else _declared(data)
-    if encoding is None:
-        encoding = "utf-8" if data.isascii() else _guessed(data)
-        if encoding != "utf-8":
+    # One damaged byte would make chardet read all of a UTF-8 file as another encoding.
+    text = data.decode(errors="replace")
+    invalid = text.count("\ufffd") - data.count("\ufffd".encode())
+    encoding = "utf-8-sig"
+    if invalid * 4 >= len(text) - len(text.encode("ascii", "ignore")):
+        found = chardet.detect(
+            data, max_bytes=len(data) + 1, prefer_superset=True, compat_names=False, exclude_encodings=["utf-7"]
+        )
+        encoding = found["encoding"] or "cp1252"
+        if found["confidence"] < UNSURE_BELOW and data.decode(encoding, "replace") != data.decode("cp1252", "replace"):
+            raise ExtractError("broken", "The file declares no usable encoding and is not UTF-8; save it as UTF-8")
+        if found["confidence"] < GUESSED_BELOW and invalid:
             warnings.append(f"The file declares no usable encoding and was read as {encoding}; save it as UTF-8")
     try:
         return data.decode(encoding)
     except UnicodeDecodeError:
-        warnings.append(f"Bytes that are not {encoding} were replaced; save the file as UTF-8")
+        warnings.append(f"Bytes that are not {encoding.removesuffix('-sig')} were replaced; save the file as UTF-8")
         return data.decode(encoding, "replace")

@@ -111,7 +111,9 @@ result<void> text_decoder::decide() {
   const bool utf8 = mostly_utf8(*ahead);
   if (utf8 && ahead->find(iso_2022_shift) == ahead->npos) return use("UTF-8");
   // On short texts the guess is too often wrong to be obeyed. It can only confirm the usual encoding.
-  const auto guess = guess_encoding(*ahead);
+  auto guess = guess_encoding(*ahead);
+  // These are its answers to a lone ë, € or ñ, and no spreadsheet writes them.
+  if (guess == "MAC-CENTRALEUROPE" || guess == "ISO-8859-10") guess = "Windows-1252";
   const auto western = decoded_as("Windows-1252", std::string(*ahead));
   if (!utf8 && western && western == decoded_as(guess.c_str(), std::string(*ahead))) return use("Windows-1252");
   return failure(ec::validation_error,

@@ -103,6 +103,7 @@ void cluster_controller::start() {
   actor_.start();
   balancing_.supervise([this] { return balancer.run(balancing_); });
   news_.supervise([this] { return places.tell_others(news_); });
+  news_.every(std::chrono::seconds(1), [this] { return members.call_members_if_cut_off(); });
 }
 
 void cluster_controller::finish_jobs(wait_time limit) {

@@ -311,6 +311,15 @@ boost::asio::awaitable<void> membership::spread(std::uint64_t index) {
   if (const wait_time left(until - with_.time.steady_us()); left.count() > 0) co_await sleep_for(left);
 }
 
+boost::asio::awaitable<void> membership::call_members_if_cut_off() {
+  if (status().leads || with_.time.steady_us() - status().fresh_us < with_.doubt_us) co_return;
+  const auto call = [this](const cluster_member& m) -> boost::asio::awaitable<void> {
+    if (!m.removed && m.id != with_.lines.self()) static_cast<void>(co_await with_.lines.ask_version(m.id));
+  };
+  const auto members = with_.book.all();
+  co_await for_each_at_once(members, call);
+}
+
 boost::asio::awaitable<void> membership::register_self() {
   const auto known = with_.book.find(with_.lines.self()).value_or(member_book::entry());
   auto now = known.member;

@@ -72,6 +72,8 @@ class membership {
   boost::asio::awaitable<void> resign(wait_time limit);
   reply<void> change_replica(effect::change_replica change);
   boost::asio::awaitable<void> register_self();
+  /// Calls the members while no leader is heard. A standby sends nothing else, and would not learn of its removal.
+  boost::asio::awaitable<void> call_members_if_cut_off();
   /// Returns when every node that is in contact shows what group 0 has committed up to `index`, or has been silent for so long that it
   /// lets nobody in.
   boost::asio::awaitable<void> spread(std::uint64_t index);

@@ -213,8 +213,11 @@ asio::awaitable<attempt> exchange(Stream& stream, connection& c, const http_clie
   if (code) {
     made.stale = interim == 0 && !parser->got_some() && code != beast::error::timeout;
     const bool large = code == http::error::body_limit || code == http::error::header_limit;
+    // In TLS 1.3, a server judges the client's certificate after the client has finished its handshake.
+    const bool revoked = code.category() == asio::error::get_ssl_category() &&
+                         ERR_GET_REASON(static_cast<unsigned long>(code.value())) == SSL_R_SSLV3_ALERT_CERTIFICATE_REVOKED;
     made.outcome = large ? failed("answer", code, "the answer is too large", failure_reason::response_too_large)
-                         : failed("answer", code, "the connection broke");
+                         : failed("answer", code, "the connection broke", revoked ? failure_reason::certificate_revoked : failure_reason::none);
     co_return made;
   }
   auto response = parser->release();

@@ -56,6 +56,8 @@ boost::asio::awaitable<result<http_client_reply>> peer_lines::send_http(std::uin
   request.headers.push_back({std::string(peer_wire::mode_header), mode_});
   request.answer_bytes_max = answer_bytes_max;
   auto reply = co_await client_.call(std::move(request));
+  if (!reply && reply.error().reason == failure_reason::certificate_revoked && !is_revoked_.exchange(true))
+    log_event(log_level::error, "cluster", "a member says that this node was removed from its cluster", {{"member", peer}});
   // A release that cannot tell its version is refused, so it does not count as reachable.
   if (reply && (call != "version" || reply->status != peer_reply::unknown_method)) {
     const std::lock_guard guard(lock_);

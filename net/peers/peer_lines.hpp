@@ -48,6 +48,8 @@ class peer_lines final : public peer_network, public peer_rpc {
   const std::string& mode() const override { return mode_; }
   std::int64_t heard_us(std::uint64_t peer) const override;
   bool reaches(std::uint64_t peer) const override;
+  /// A member has refused this node as one that was removed.
+  bool is_revoked() const { return is_revoked_; }
 
  private:
   struct line {
@@ -76,6 +78,7 @@ class peer_lines final : public peer_network, public peer_rpc {
   const std::uint64_t self_;
   const std::string mode_;
   std::atomic<state_copy*> copies_{nullptr};
+  std::atomic<bool> is_revoked_{false};
   http_client client_;
   counter_cell& sent_bytes_;
   counter_cell& dropped_;

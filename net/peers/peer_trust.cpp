@@ -38,7 +38,8 @@ int verify_member(X509_STORE_CTX* shown, void* trust) {
   ERR_pop_to_mark();
   if (!judge.meet(line)) {
     judge.turn_away("", line.front().name);
-    X509_STORE_CTX_set_error(shown, X509_V_ERR_CERT_REJECTED);
+    // The alert is all that a node hears that was down when it was removed.
+    X509_STORE_CTX_set_error(shown, judge.is_removed(line.front()) ? X509_V_ERR_CERT_REVOKED : X509_V_ERR_CERT_REJECTED);
     return 0;
   }
   // The rest is whether it is the one that was called.
@@ -94,6 +95,11 @@ std::uint64_t peer_trust::sender_of(const http_request& request) const {
   if (believed) return member_named(shown.name);
   turn_away(request.client_address, shown.name);
   return 0;
+}
+
+bool peer_trust::is_removed(const shown_certificate& shown) const {
+  const auto known = book_.find(member_named(shown.name));
+  return known && known->member.removed && known->digest == shown.digest;
 }
 
 bool peer_trust::believes(const std::vector<shown_certificate>& line) const {

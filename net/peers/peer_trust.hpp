@@ -25,6 +25,7 @@ class peer_trust {
   std::uint64_t sender_of(const http_request& request) const;
   /// Whether to let in whoever shows these certificates, each vouching for the one before it. The first that the book knows decides.
   bool meet(const std::vector<shown_certificate>& line) const;
+  bool is_removed(const shown_certificate& shown) const;
   /// Counts that `who` was not let in, and logs it now and then.
   void turn_away(std::string_view who, std::string_view name) const;
 

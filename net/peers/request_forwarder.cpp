@@ -177,7 +177,8 @@ bool request_forwarder::has_leader() const {
 }
 
 boost::asio::awaitable<result<request_forwarder::place>> request_forwarder::find(http_request& request, const tenant_id& about, char permission) {
-  if (removed_) co_return failure(ec::not_ready, "This node was removed from its cluster");
+  // Nodes that a mistaken recovery has given up still have a leader, and go on.
+  if (removed_ || (lines_.is_revoked() && !knows_who_may_come_in())) co_return failure(ec::not_ready, "This node was removed from its cluster");
   const auto arrived = now_us();
   const bool leader_first = permission == prefers_leader && !request.from_peer;
   if (permission == prefers_leader) permission = 'R';

@@ -143,6 +143,21 @@ def test_a_removed_node_is_nobody(make_cluster):
     client.ok("POST", "/collections/docs/points", {"points": [{"id": 1, "vector": [1, 1]}]})
 
 
+@pytest.mark.parametrize("nodes", [3, pytest.param(6, marks=pytest.mark.full, id="standby")])
+def test_a_node_that_was_down_learns_of_its_removal(make_cluster, nodes):
+    cluster = make_cluster(min(nodes, 5), **{"cluster.groups": 1})
+    if nodes > 5:
+        cluster.add(cluster.token())
+    cluster.any().ok("POST", "/collections", {"name": "docs", "dimension": 2})
+    gone, read = cluster.nodes[-1], "/collections/docs?consistency=eventual"
+    cluster.wait_until(lambda: gone.client().get(read).status == 200)
+    gone.stop()
+    cluster.wait_until(lambda: cluster.any().delete(f"/cluster/nodes/{nodes}").status == 200)
+    client = gone.start().client()
+    cluster.wait_until(lambda: "was removed from its cluster" in client.get(read).text, 20)
+    assert client.get(read).status == 503
+
+
 def test_nodes_let_in_the_same_or_do_not_speak(make_cluster):
     """One that knows no keys would decide for tenants whom it does not know."""
     cluster = make_cluster(2)

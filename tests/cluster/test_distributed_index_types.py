@@ -1,11 +1,7 @@
-"""All shards of a distributed collection read a declared index alike, before and after an upgrade is finalized."""
+"""All shards of a distributed collection read a declared index alike."""
 
-import shutil
-
-from cluster_nodes import Cluster
 from qdrant_routes import Qdrant
 from spread_collections import make_spread
-from test_distributed_recovery import EARLIER_FORMAT
 
 DOCS = "/collections/docs"
 PAYLOADS = [{"n": 2, "t": "cafe"}, {"n": 2.0, "t": "café"}, {"n": 1.5, "x": [None]}, {"n": "2"}]
@@ -19,25 +15,14 @@ def answers(api):
     return counts, facet, api.ids("scroll", {"order_by": "n", "limit": 2})
 
 
-def test_index_types_apply_from_finalization_on(make_node):
-    def upgraded(settings):
-        node = make_node(settings=settings)
-        if settings["cluster.node_id"] == "n1":
-            (node.data_dir / "_node").mkdir(parents=True)
-            shutil.copy(EARLIER_FORMAT, node.data_dir / "_node" / "format_version")
-        return node
-
-    cluster = Cluster(upgraded, 3)
+def test_index_types_apply_in_all_shards(make_cluster):
+    cluster = make_cluster()
     make_spread(cluster, cluster.any())
     api, everywhere = Qdrant(cluster.any()), [Qdrant(node.client()) for node in cluster.nodes]
     for key, schema in (("n", "integer"), ("t", {"type": "text", "tokenizer": "multilingual"})):
         api.ok("PUT", f"{DOCS}/index", {"field_name": key, "field_schema": schema})
     api.upsert(*((n, [n, 1], PAYLOADS[n % 4]) for n in range(80)))
-    assert [answers(one) for one in everywhere] == 3 * [([20, 20, 0], {2: 20, "2": 20}, [2, 6])]
     strict = {"strict_mode_config": {"enabled": True, "require_tenant_filter": True}}
-    api.refused("PATCH", DOCS, strict, 409, "CONFLICT")
-
-    cluster.wait_until(lambda: api.client.post("/cluster/upgrade/finalize").status == 200)
     cluster.wait_until(lambda: [answers(one) for one in everywhere] == 3 * [([40, 40, 20], {2: 40}, [0, 1])])
     api.ok("PATCH", DOCS, strict)
     api.ok("POST", f"{DOCS}/points/delete", {"filter": {"must_not": [TWO]}})

@@ -1,9 +1,7 @@
 """Point-in-time recovery and snapshots of collections that are distributed, split and resharded."""
 
 import os
-import pathlib
 import secrets
-import shutil
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -20,7 +18,6 @@ from test_spread import COMPARED, annexes, some
 from test_tenant_moves import assert_alike
 
 DOCS = "/collections/docs"
-EARLIER_FORMAT = pathlib.Path(__file__).parents[1] / "golden" / "format_version_v1.txt"
 
 
 def await_shards(client, count):
@@ -219,33 +216,6 @@ def test_the_window_covers_existing_shards_whenever_it_is_enabled(make_cluster):
         assert restored(client, lsn=window(client)["earliest"]["lsn"]) == points
         restart_with(cluster, {"backup.pitr.enabled": "false"})
         cluster.wait_until(lambda: cluster.any().get("/hub/restore-points").json().get("window_hours") == 0)
-
-
-@pytest.mark.full
-def test_coverage_begins_when_an_upgrade_is_finalized(make_node):
-    def upgraded(settings):
-        node = make_node(settings=settings)
-        if settings["cluster.node_id"] == "n1":
-            (node.data_dir / "_node").mkdir(parents=True)
-            shutil.copy(EARLIER_FORMAT, node.data_dir / "_node" / "format_version")
-        return node
-
-    cluster = Cluster(upgraded, 3)
-    make_spread(cluster, cluster.any())
-    change(cluster.any(), 0)
-    client = restart_with(cluster, RECOVERY)
-    await_window(client)
-    client.ok("POST", "/collections", {"name": "new", "dimension": 2, "sharding": {"shard_count": 2}})
-    assert not groups_of(client, "new")
-    early = window(client)["latest"]["lsn"]
-    change(client, 1)
-    cluster.wait_until(lambda: client.post("/cluster/upgrade/finalize").status == 200)
-    cluster.wait_until(lambda: groups_of(client, "new"))
-    mark, points = moment(client)
-    change(client, 2)
-    assert restored(client, lsn=mark["lsn"]) == points
-    done = client.post("/hub/backups/restore", {"lsn": early, "overwrite": True}).json()["restore_result"]
-    assert done["collections_restored"] == ["new"] and "has no point-in-time recovery" in done["errors"][0]
 
 
 @pytest.mark.full

@@ -1,9 +1,7 @@
 """The nodes of a cluster finalize an upgrade together. tests/released/test_rollback.py uses a real earlier release."""
 
-import shutil
-
 from cluster_nodes import Cluster
-from node import REPOSITORY
+from earlier_release import PREVIOUS_RELEASE, mark_unfinalized
 
 
 def states(cluster):
@@ -12,12 +10,11 @@ def states(cluster):
 
 def test_new_nodes_follow_their_cluster_and_finalization_needs_every_member(make_node, tmp_path):
     upgraded = tmp_path / "upgraded"
-    (upgraded / "data/_node").mkdir(parents=True)
-    shutil.copy(REPOSITORY / "tests/golden/format_version_v1.txt", upgraded / "data/_node/format_version")
+    mark_unfinalized(upgraded / "data")
     cluster = Cluster(make_node, 3, {"cluster.groups": 1}, each=[{"directory": upgraded}])
     _, second, third = cluster.nodes
     assert states(cluster) == {"pending"}
-    assert third.client().ok("POST", "/cluster/upgrade/hold")["rollback_to"] == "0.2.0"
+    assert third.client().ok("POST", "/cluster/upgrade/hold")["rollback_to"] == PREVIOUS_RELEASE
     cluster.wait_until(lambda: cluster.any().ok("GET", "/cluster/upgrade")["held"])
 
     third.kill9()

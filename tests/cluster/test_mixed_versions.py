@@ -7,23 +7,15 @@ import pytest
 import shared_vectors
 from cluster_nodes import Cluster
 from disk_usage import stored_bytes
-from earlier_release import BEFORE, is_first_release, needs_earlier_release
-from mock_hub import bearer
+from earlier_release import BEFORE, PREVIOUS_RELEASE, needs_earlier_release, needs_previous_release
 from node import NodeFailed
-from spread_collections import groups_of, make_spread, metric, points_of
+from spread_collections import points_of
 from test_placement import SHARDS, Writers
 from test_shards import spread
 from test_tenant_moves import assert_alike
 from tools.dev.version import project_version
 
 pytestmark = needs_earlier_release
-
-
-@pytest.fixture
-def from_first_release():
-    """For tests of what waits for a node of 0.1.0."""
-    if not is_first_release():
-        pytest.skip("the earlier build has this feature already")
 
 
 def replace(node, **more):
@@ -102,7 +94,7 @@ def test_a_large_snapshot_of_the_earlier_build_is_restored_in_steps_and_deleted(
     client = node.client()
     finalize(client)
     client.ok("POST", f"{docs}/snapshots/{snapshot}/restore")
-    # This build stages the retry, and must discard it for the earlier build's outcome.
+    # The retry gets the earlier build's outcome.
     assert client.ok(*delete)["results"] == deleted
     client.ok("DELETE", f"{docs}/snapshots/{snapshot}")
     assert client.ok("GET", f"{docs}/snapshots")["total"] == 0
@@ -110,73 +102,7 @@ def test_a_large_snapshot_of_the_earlier_build_is_restored_in_steps_and_deleted(
     assert client.ok("POST", f"/qdrant{docs}/points/count", most)["result"]["count"] == 11_500
 
 
-def test_filters_and_snapshots_of_a_distributed_collection_during_an_upgrade(from_first_release, company):
-    world = company(program=pathlib.Path(BEFORE), **{"cluster.groups": SHARDS})
-    cluster, points = world.cluster, "/qdrant/collections/docs/points"
-    make_spread(cluster, world.client("acme"), "docs", 5, dimension=2)
-    world.client("acme").ok("PUT", points, {"points": [{"id": n, "vector": [n, 1], "payload": {"t": "Clover"}} for n in range(50)]})
-
-    def count(node):
-        answer = node.client(headers=bearer(world.keys["acme"])).post(points + "/count", {"filter": {"must": [{"key": "t", "match": {"text": "love"}}]}})
-        assert answer.status in (200, 503), answer
-        return answer.json()["result"]["count"] if answer.status == 200 else None
-
-    for node in cluster.nodes:
-        # While one node is old, no shard matches substrings and every node can apply a snapshot.
-        cluster.wait_until(lambda: all(count(one) == 0 for one in cluster.nodes))
-        cluster.wait_until(lambda: world.client("acme").post("/collections/docs/snapshot").status == 200)
-        replace(node)
-    finalize(cluster.any())
-    cluster.wait_until(lambda: all(count(one) == 50 for one in cluster.nodes))
-
-
-def test_added_groups_and_resharding_wait_for_the_last_old_node(from_first_release, company):
-    world = company(program=pathlib.Path(BEFORE), **{"cluster.groups": 3, "limits.shard_split_points": 1000, "quotas.defaults.vector_count": 10000,
-                                                     **{f"rate_limiting.default_requests_per_{t}": "1000000" for t in ("minute", "hour", "day")}})
-    cluster = world.cluster
-    cluster.rebalance()  # an old node is `active` before it votes in every group
-    make_spread(cluster, world.client("acme"), shards=2)
-    for first in range(0, 2100, 700):
-        world.client("acme").ok("POST", "/collections/docs/points", {"points": [{"id": n, "vector": [n, 1]} for n in range(first, first + 700)]})
-    for node in cluster.nodes[:2]:
-        replace(node)
-    # New nodes lead every group, so only the protocol version holds them back.
-    operator, client = cluster.any(), world.client("acme")
-    cluster.wait_until(lambda: operator.post("/cluster/nodes/3/drain").json().get("status") == "removable")
-    cluster.wait_until(lambda: "Node 3 has an older version" in operator.post("/cluster/groups", {"total": 4}).text)
-    time.sleep(3)  # a split would begin within a second
-    assert len(groups_of(client)) == 2 and "3" not in cluster.shards()
-    assert metric(cluster, 'waggle_collections_spread_total{result="failed"}') == 0
-
-    replace(cluster.nodes[2])
-    finalize(operator)
-    cluster.wait_until(lambda: operator.post("/cluster/nodes/3/undrain").status == 200)
-    cluster.wait_until(lambda: len(groups_of(client)) == 4, 120)
-    operator.ok("POST", "/cluster/groups", {"total": 4})
-    cluster.wait_until(lambda: "3" in cluster.shards())
-    assert len(points_of(client)) == 2100
-
-
-def test_named_vectors_wait_for_the_last_old_node(from_first_release, company):
-    world = company(program=pathlib.Path(BEFORE))
-    cluster = world.cluster
-    cluster.rebalance()
-    world.client("acme").ok("POST", "/collections", {"name": "docs", "dimension": 2})
-    for node in cluster.nodes[:2]:
-        replace(node)
-    operator, client = cluster.any(), world.client("acme")
-    cluster.wait_until(lambda: operator.post("/cluster/nodes/3/drain").json().get("status") == "removable")
-    asked = [("PUT", "/qdrant/collections/words", {"sparse_vectors": {"s": {}}}),
-             ("PUT", "/qdrant/collections/docs/points", {"points": [{"id": 1, "vector": [1, 2]}], "update_mode": "insert_only"}),
-             ("PUT", "/qdrant/collections/docs/points", {"points": [{"id": 2, "vector": {}}]}),
-             ("PUT", "/qdrant/collections/docs/vectors/s", {"sparse": {}})]
-    assert [client.request(*one).code for one in asked] == ["CONFLICT"] * len(asked)
-    replace(cluster.nodes[2])
-    finalize(operator)
-    for one in asked:
-        cluster.wait_until(lambda one=one: client.request(*one).status == 200)
-
-
+@needs_previous_release
 def test_a_cluster_is_upgraded_and_nobody_notices(company):
     world = company(program=pathlib.Path(BEFORE), **{"cluster.groups": SHARDS,
                                                      **{f"rate_limiting.default_requests_per_{t}": "1000000" for t in ("minute", "hour", "day")}})
@@ -208,6 +134,7 @@ def test_a_cluster_is_upgraded_and_nobody_notices(company):
     assert not any(line["differs"] for line in lines), lines
 
 
+@needs_previous_release
 def test_request_ids_hold_through_an_upgrade(company):
     world = company(program=pathlib.Path(BEFORE), **{"cluster.compare_after_seconds": "2"})
     for step, node in enumerate([None, *world.cluster.nodes]):
@@ -221,11 +148,12 @@ def test_request_ids_hold_through_an_upgrade(company):
         assert_alike(world.cluster)
 
 
+@needs_previous_release
 def test_either_release_joins_until_the_upgrade_is_finalized(make_cluster):
     old = {"program": pathlib.Path(BEFORE)}
     cluster = make_cluster(2, each=[old, {}, old, old], **{"cluster.groups": 1})
     operator = cluster.nodes[1].client()
-    cluster.wait_until(lambda: operator.ok("POST", "/cluster/upgrade/hold")["rollback_to"] == ("0.1.0" if is_first_release() else "0.2.0"))
+    cluster.wait_until(lambda: operator.ok("POST", "/cluster/upgrade/hold")["rollback_to"] == PREVIOUS_RELEASE)
     replace(cluster.nodes[0])
     cluster.wait_until(lambda: operator.ok("GET", "/cluster/upgrade")["state"] == "pending")
     third = cluster.add(cluster.token())

@@ -160,18 +160,19 @@ def test_a_rotation_fails_until_the_bucket_has_its_link(site, source):
     ctl_ok("tenancy", "decrypt", site.download(f"{backup}.wgb"), key=site.key)
 
 
-def test_plaintext_is_written_until_the_upgrade_is_finalized_and_read_after_it(site):
+def test_plaintext_backups_are_read_by_an_encrypted_node(site):
     node = site.node()
-    (node.data_dir / "_node").mkdir(parents=True)
-    shutil.copy(GOLDEN / "format_version_v1.txt", node.data_dir / "_node/format_version")
+    encryption = {key: node.settings.pop(key) for key in list(node.settings) if key.startswith("tenancy.encryption.")}
     client = node.start().client()
     leave(client, "secret")
     of_cluster, in_bucket = cluster_job(client)["backup_id"], back_up_to_bucket(client)
-    assert site.rotate(node).status == 200
     assert site.encrypted_files(of_cluster) == [False] * 3
     assert not [key for key, content in list(site.s3.objects.items()) if content.startswith(MAGIC) or "/keys/" in key]
 
-    client.ok("POST", "/cluster/upgrade/finalize")
+    assert node.stop() == 0
+    ctl_ok("tenancy", "encrypt", "--data-dir", node.data_dir, key=site.key)
+    node.settings |= encryption
+    client = node.start().client()
     assert site.download(f"{back_up_to_bucket(client)}.wgb").read_bytes().startswith(MAGIC)
     assert site.encrypted_files(cluster_job(client)["backup_id"]).count(True) == 3
     client.ok("DELETE", "/collections/docs")

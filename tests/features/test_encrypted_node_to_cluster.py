@@ -2,16 +2,14 @@
 
 import contextlib
 import json
-import shutil
 import subprocess
-
-import pytest
 
 from backup_steps import ctl_ok, new_master_key, restore_over, run_job
 from cluster_nodes import Cluster
+from earlier_release import mark_unfinalized
 from identity_world import IdentityWorld, new_tenant
 from mock_hub import bearer
-from node import REPOSITORY, built
+from node import built
 from ports import free_port
 from traces import check, found, leave
 
@@ -125,33 +123,23 @@ def plaintext_secrets(world):
     return world.root_credentials()[1], (world.node.data_dir / "_node/jwt_secret.key").read_text().strip()
 
 
-def hold_upgrade(node):
-    (node.data_dir / "_node").mkdir(parents=True)
-    shutil.copy(REPOSITORY / "tests/golden/format_version_v1.txt", node.data_dir / "_node/format_version")
+def test_plaintext_secrets_of_an_earlier_release_are_encrypted_at_the_start(make_node, tmp_path):
+    node = make_node(settings=TENANTS | SINGLE | new_master_key(tmp_path / "master.key"))
+    assert node.start().stop() == 0
+    secret, file = decrypted(node, "jwt_secret.key"), node.data_dir / "_node/jwt_secret.key"
+    file.write_text(secret + "\n")
+    file.with_suffix(".key.copy").unlink()
+    mark_unfinalized(node.data_dir)
+    node.start()
+    assert files_with(tmp_path, secret) == [] and decrypted(node, "jwt_secret.key") == secret
 
 
-def test_finalizing_an_upgrade_encrypts_the_secrets(make_node, tmp_path):
-    first = make_node(settings=TENANTS | listening() | {"cluster.groups": 1} | new_master_key(tmp_path / "master.key"))
-    hold_upgrade(first)
-    world = IdentityWorld(first).start()
-    password, secret = plaintext_secrets(world)
-    operator = world.root()
-    second = prepare_to_join(make_node, first, operator, "n2").start()
-    assert files_with(second.data_dir, secret)
-    Cluster.wait_until(lambda: operator.post("/cluster/upgrade/finalize").status == 200)
-    Cluster.wait_until(lambda: not files_with(tmp_path, password, secret))
-    assert [decrypted(node, "jwt_secret.key") for node in (first, second)] == [secret] * 2
-
-
-@pytest.mark.parametrize("finalized", [True, False])
-def test_encrypting_existing_data_covers_the_secrets(make_node, tmp_path, finalized):
+def test_encrypting_existing_data_covers_the_secrets(make_node, tmp_path):
     node = make_node(settings=TENANTS | SINGLE)
-    if not finalized:
-        hold_upgrade(node)
     world = IdentityWorld(node).start()
     secrets, token = plaintext_secrets(world), world.token()
     assert node.stop() == 0
     node.settings |= new_master_key(tmp_path / "master.key")
     ctl_ok("tenancy", "encrypt", "--data-dir", node.data_dir, key=master_key(node))
-    assert len(files_with(tmp_path, *secrets)) == (0 if finalized else 2)
+    assert files_with(tmp_path, *secrets) == []
     world.start().client(token).ok("GET", "/auth/keys")

@@ -1,4 +1,4 @@
-"""Upgrades under load, rolls back to the real earlier release, upgrades again and finalizes."""
+"""Upgrades under load, rolls back to the real previous release, upgrades again and finalizes."""
 
 import contextlib
 import itertools
@@ -17,7 +17,7 @@ from client import Client, Disconnected
 from cluster_nodes import Cluster
 from cluster_world import INBOUND_SECRET
 from deployment import seal, wait_for
-from earlier_release import BEFORE, is_first_release, needs_earlier_release
+from earlier_release import BEFORE, PREVIOUS_RELEASE, PREVIOUS_REVISION, needs_previous_release
 from mock_hub import bearer
 from node import Node, built
 from released_checks import check_deployment
@@ -25,8 +25,7 @@ from spread_collections import make_spread
 from tenant_writer import TenantWriter
 from test_released_backups import restore_from_nothing
 
-pytestmark = needs_earlier_release
-REVISION, RELEASE = ("8520bde", "0.1.0") if BEFORE and is_first_release() else ("595121a", "0.2.0")
+pytestmark = needs_previous_release
 OLD, NEW = BEFORE, Node.program
 MODES = ("standalone", "multi-tenant", "tenant-databases", "encrypted")
 NO_LIMITS = {f"rate_limiting.default_requests_per_{span}": 1_000_000 for span in ("minute", "hour", "day")}
@@ -140,7 +139,7 @@ class Journey:
         with self.step():
             self.install(NEW)
         wait_for(lambda: self.status()["state"] == "pending", "all nodes' versions")
-        assert self.status()["rollback_to"] == RELEASE
+        assert self.status()["rollback_to"] == PREVIOUS_RELEASE
         self.change()
         self.deployment.compact()
         backup = self.client().ok("POST", "/hub/backups", {"name": "new", "format": "native"})["backup"]["id"]
@@ -170,7 +169,7 @@ class Journey:
         self.check_audit_logs(built("tools/wagglectl/wagglectl"))
 
 
-@pytest.mark.parametrize("unpacked", [f"{REVISION}/{mode}" for mode in MODES], indirect=True)
+@pytest.mark.parametrize("unpacked", [f"{PREVIOUS_REVISION}/{mode}" for mode in MODES], indirect=True)
 def test_a_single_node(unpacked):
     unpacked.node.program = OLD
     unpacked.node.settings["backup.pitr.enabled"] = "true"
@@ -205,7 +204,7 @@ def cluster(unpacked):
         yield cluster
 
 
-@pytest.mark.parametrize("unpacked", [f"{REVISION}/multi-tenant"], indirect=True)
+@pytest.mark.parametrize("unpacked", [f"{PREVIOUS_REVISION}/multi-tenant"], indirect=True)
 def test_a_cluster(unpacked, cluster):
     journey = Journey(unpacked, cluster.nodes, "changed", [2, 3])
     make_spread(cluster, journey.client(), "load", 3, metric="euclidean")

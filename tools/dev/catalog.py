@@ -19,6 +19,7 @@ PYTEST_SECONDS_MAX = 5400
 LONG_RUNS_SECONDS_MAX = 4 * 3600
 UPGRADE_TESTS = (
     "tests/cluster/test_mixed_versions.py",
+    "tests/cluster/test_version_floor.py",
     "tests/released/test_rollback.py",
     "tests/recovery/test_stuck_node.py",
 )

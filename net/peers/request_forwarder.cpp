@@ -184,8 +184,9 @@ boost::asio::awaitable<result<request_forwarder::place>> request_forwarder::find
   if (permission == prefers_leader) permission = 'R';
   const bool reads = permission == 'R' || permission == 'A' || permission == reads_and_writes;
   const bool writes = permission == 'W' || permission == 'D' || permission == 'C' || permission == reads_and_writes;
-  const auto age = permission == 'R' ? allowed_age_ms(request) : std::optional<std::int64_t>();
+  auto age = permission == 'R' ? allowed_age_ms(request) : std::optional<std::int64_t>();
   if (!age) co_return age.error();
+  if (request.header("x-hivehub-signature")) age->reset();  // only the leader has seen all of the tenant's nonces
   const auto is_open = [&] { return groups_.door_of(about) == group_set::door::open; };
   const auto as_replica = [&]() -> std::optional<place> {
     if (!*age || !is_open()) return std::nullopt;

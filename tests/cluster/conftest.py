@@ -28,8 +28,8 @@ def company(make_node):  # noqa: F811
     """company(**settings) → a World of two tenants whose `cluster` has three nodes; `node` is the first of them. `program`: a waggled of another
     build."""
     with MockHub() as hub:
-        def start(program=None, **settings):
-            environment = {**hub.environment, "HIVEHUB_INBOUND_SERVICE_SECRET": INBOUND_SECRET}
+        def start(program=None, environment=None, **settings):
+            environment = {**hub.environment, "HIVEHUB_INBOUND_SERVICE_SECRET": INBOUND_SECRET, **(environment or {})}
             cluster = Cluster(lambda settings: make_node(settings=settings, environment=environment, program=program), 3,
                               hub.settings(**{"hub.paths.get_quota": "", **settings}), headers={"x-hivehub-service": INBOUND_SECRET})
             world = World(hub, cluster.nodes[0])

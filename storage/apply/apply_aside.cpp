@@ -16,6 +16,11 @@ result<void> state_machine::runner::operator()(const build_aside_op& op) {
   collection_record record{entry_.owner, id, op.config, entry_.time_ms, entry_.time_ms, {}};
   record.config.name.clear();
   store_collection(keys_.aside_record(id), record);
+  // Versions begin at the time in microseconds, so that none that a client remembers of the original comes again, even
+  // if that is deleted, another tenant's or in another cluster. They stay below 2^53 for two centuries.
+  const shard_counters first{seq_no(1000 * static_cast<std::uint64_t>(entry_.time_ms))};
+  for (std::uint32_t s = 0; entry_.in_current_format && s < record.config.shard_count; ++s)
+    tx_.overlay.put(kv_family::points, keys_.counters(id, shard_id(s)), encode_counters(first));
   out_.collection = std::move(record);
   return {};
 }

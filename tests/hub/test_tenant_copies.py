@@ -78,6 +78,8 @@ def test_a_clone_has_all_that_its_source_has(start_world, isolation):
     assert statuses(told) == {"docs": "completed", "bare": "completed", "small": "completed"}
     for name in ("docs", "now", "small", "bare"):
         assert content(birch, name) == content(acme, name)
+    stale = {"payload": {}, "if_version": acme.ok("GET", "/collections/small/vectors/0")["version"]}
+    assert birch.put("/collections/small/vectors/0", stale).status == 412
     copy = birch.ok("GET", "/collections/docs")
     assert (copy["owner_id"], copy["description"], copy["metric"]) == (world.users["birch"], "hives", "Euclidean")
     b = stats(birch)

@@ -102,7 +102,7 @@ boost::asio::awaitable<void> backup_upkeep::look_after_files() {
   for (const auto& space : *spaces)
     if (tenant_id user; parse_uuid(space.substr(backups_space_prefix.size()), user.bytes)) users->try_emplace(user);
   catalog_.expire_failed(with_.node.time.unix_ms() - hour_us / 1000);
-  std::erase_if(scrubbed_us_, [&users](const auto& one) { return !users->contains(one.first); });
+  std::erase_if(scrubbed_ms_, [&users](const auto& one) { return !users->contains(one.first); });
   for (const auto& [user, files] : *users) {
     if (with_.stopping) co_return;
     co_await look_after(user, files);
@@ -117,14 +117,16 @@ boost::asio::awaitable<void> backup_upkeep::look_after(tenant_id user, const std
   const auto known = co_await catalog_.list(user);
   if (!known) co_return;
   auto strays = files;
-  auto scrubbed = std::exchange(scrubbed_us_[user], {});
+  auto scrubbed = std::exchange(scrubbed_ms_[user], {});
   for (const auto& one : *known) {
     strays.erase(one.id);
-    const auto scrub_us = with_.backup.scrub_interval_hours * hour_us;
-    const auto now_us = with_.node.time.steady_us(), last_us = scrubbed.try_emplace(one.id, now_us).first->second;
-    const bool due = scrub_us > 0 && now_us - last_us > scrub_us;
-    scrubbed_us_[user][one.id] = due ? now_us : last_us;
-    if (due && leads && one.status == backup_status::active) static_cast<void>(co_await files_.verify(one));
+    // A start forgets what was verified, so it counts from the backup's creation again.
+    const auto scrub_ms = with_.backup.scrub_interval_hours * (hour_us / 1000), now_ms = with_.node.time.unix_ms();
+    auto& last_ms = scrubbed_ms_[user][one.id] = std::min(now_ms, scrubbed.try_emplace(one.id, one.created_ms).first->second);
+    if (leads && scrub_ms > 0 && last_ms < now_ms - scrub_ms && one.status == backup_status::active) {
+      last_ms = now_ms;
+      static_cast<void>(co_await files_.verify(one));
+    }
     if (leads) co_await files_.have_two(one);
   }
   // In a directory of all nodes the others' files are no strays: who leads knows them.

@@ -45,7 +45,7 @@ class backup_upkeep {
   backup_resumer& resumer_;
   // Only the hourly pass uses these.
   std::int64_t looked_us_ = 0;
-  std::map<tenant_id, std::map<std::string, std::int64_t>> scrubbed_us_;  ///< when each backup was last verified
+  std::map<tenant_id, std::map<std::string, std::int64_t>> scrubbed_ms_;  ///< when each backup was last verified
 };
 
 }  // namespace waggle

@@ -60,7 +60,8 @@ def test_the_migration_of_an_earlier_build_comes_to_its_end(make_world, step, ph
     operator, acme = world.start().root(), acting_for(world, ACME)
     eventually(lambda: operator.ok("GET", f"/hub/migration/{plan}")["phase"] == "executed")
     assert sizes(acme) == SIZES
-    assert metered(acme) == (sum(SIZES.values()), 0, len(SIZES))
+    inserted, deleted, created = metered(acme)
+    assert (inserted - deleted, created) == (sum(SIZES.values()), len(SIZES) + 1)  # the partial copy was made anew
     for name, count in SIZES.items():
         assert_whole(acme, name, count)
     eventually(lambda: operator.post(f"/hub/migration/{step}", {"plan_id": plan}).status in (200, 202))
@@ -80,77 +81,6 @@ def test_an_owner_change_removes_the_named_copy_of_an_earlier_build(tenants):
     assert give(tenants).status == 200
     assert (sizes(acme), sizes(birch)) == ({}, {"docs": 1000})
     assert_whole(birch, "docs", 1000)
-
-
-def test_an_owner_change_meters_only_what_a_named_copy_lacks(tenants):
-    acme, birch = acting_for(tenants, ACME), acting_for(tenants, BIRCH)
-    fill(acme, "docs", 1500)
-    fill(birch, NAMED_COPY, 1000)
-    outdated = [{"id": n, "vector": [9, 9]} for n in (7, 2000)]  # since changed, and since deleted
-    birch.ok("PUT", f"/collections/{NAMED_COPY}/points", {"points": outdated})
-    assert give(tenants).status == 200
-    assert (sizes(acme), sizes(birch), metered(birch)) == ({}, {"docs": 1500}, (1501, 1, 1))
-    assert_whole(birch, "docs", 1500)
-
-
-def test_a_named_copy_gets_the_settings_that_its_source_has_since_been_given(tenants):
-    acme, birch = acting_for(tenants, ACME), acting_for(tenants, BIRCH)
-    fill(acme, "docs", 1500)
-    fill(birch, NAMED_COPY, 1000)
-    birch.ok("PUT", f"/collections/{NAMED_COPY}", {"description": "skeps"})
-    birch.ok("PUT", f"/qdrant/collections/{NAMED_COPY}/vectors/dropped", {"sparse": {}})
-    acme.ok("PUT", "/collections/docs", {"hnsw": {"ef_search": 77}})
-    acme.ok("POST", "/collections/docs/ttl", {"ttl_secs": 1})
-    acme.ok("PUT", "/qdrant/collections/docs/vectors/words", {"sparse": {}})
-    acme.ok("PUT", "/qdrant/collections/docs/index", {"field_name": "n", "field_schema": "integer"})
-    changes = {"hnsw_config": {"m": 24}, "quantization_config": {"scalar": {"type": "int8"}}}
-    acme.ok("PATCH", "/qdrant/collections/docs", changes)
-
-    def settings(client):
-        native, qdrant = client.ok("GET", "/collections/docs"), client.get("/qdrant/collections/docs").json()["result"]
-        return native["hnsw"], qdrant["config"], qdrant["payload_schema"]
-
-    expected = settings(acme)
-    assert (give(tenants).status, metered(birch), settings(birch)) == (200, (1500, 0, 1), expected)
-    birch.ok("PUT", "/collections/docs/points", {"points": [{"id": "late", "vector": [1, 1]}]})
-    eventually(lambda: birch.get("/collections/docs/vectors/late").status == 404)  # the others have no TTL
-    assert_whole(birch, "docs", 1500)
-
-
-def test_a_named_copy_gets_the_vector_that_its_source_has_declared_anew(tenants):
-    acme, birch = acting_for(tenants, ACME), acting_for(tenants, BIRCH)
-    for client, name, count, size in ((acme, "docs", 1500, 3), (birch, NAMED_COPY, 1000, 2)):
-        fill(client, name, count)
-        client.ok("PUT", f"/qdrant/collections/{name}/vectors/v", {"dense": {"size": size, "distance": "Dot"}})
-        points = [{"id": n, "vector": {"v": [n] * size}} for n in (size, 9)]
-        client.ok("PUT", f"/qdrant/collections/{name}/points/vectors?wait=true", {"points": points})
-    assert (give(tenants).status, metered(birch)) == (200, (1500, 0, 1))
-    found = birch.post("/qdrant/collections/docs/points/query", {"query": [1, 1, 1], "using": "v"}).json()["result"]
-    assert [(one["id"], one["score"]) for one in found["points"]] == [(9, 27), (3, 9)]
-    assert_whole(birch, "docs", 1500)
-
-
-def test_a_named_copy_outlasts_an_attempt_that_a_write_has_spoilt(tenants):
-    acme, birch = acting_for(tenants, ACME), acting_for(tenants, BIRCH)
-    fill(acme, "docs", 12000)
-    fill(birch, NAMED_COPY, 2000)
-    with ThreadPoolExecutor(1) as pool:
-        given, writes = pool.submit(give, tenants), 0
-        while not given.done():
-            writes += 1
-            acme.request("PUT", "/collections/docs/vectors/0", {"payload": {"n": writes}})
-    assert given.result().status == 409
-    acme.ok("PUT", "/collections/docs/vectors/0", {"payload": {"n": 0}})
-    assert (give(tenants).status, metered(birch)) == (200, (12000, 0, 1))
-    assert_whole(birch, "docs", 12000)
-
-
-def test_a_named_copy_with_other_vectors_is_replaced(tenants):
-    birch = acting_for(tenants, BIRCH)
-    fill(acting_for(tenants, ACME), "docs", 500)
-    birch.ok("POST", "/collections", {"name": NAMED_COPY, "dimension": 3})
-    assert (give(tenants).status, sizes(birch)) == (200, {"docs": 500})
-    assert_whole(birch, "docs", 500)
 
 
 def kill_during_owner_change(world, name):

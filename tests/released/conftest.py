@@ -15,7 +15,7 @@ pytest.register_assert_rewrite("released_checks", "named_vector_sample", "proper
 # They are named, not searched for, so that a missing archive fails.
 ARCHIVES = [
     f"{revision}/{mode}"
-    for revision in ("8520bde", "595121a")
+    for revision in ("8520bde", "595121a", "2975cec")
     for mode in ("standalone", "multi-tenant", "tenant-databases", "encrypted")
 ]
 

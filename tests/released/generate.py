@@ -4,6 +4,8 @@ import argparse
 import copy
 import hashlib
 import json
+import random
+import struct
 import sys
 import tarfile
 import tempfile
@@ -12,7 +14,8 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "support"))
 
 import tiered_sample
-from deployment import Deployment
+from deployment import FIXTURES, Deployment
+from property_graph_sample import cypher
 from tenant_writer import TenantWriter
 
 # Audit files are kept forever, so that a fixture reads the same on any date.
@@ -96,6 +99,43 @@ def populate(deployment, quantization):
     assert deployment.shared_vector_files() or not quantization, "no vectors are stored once"
 
 
+def add_graph_lists(directory, waggled):
+    """Only release 0.3.0 does this: on data of 0.2.0, it stores embeddings as lists until the upgrade is finalized."""
+    with tarfile.open(FIXTURES / "595121a/tenant-databases.tar.xz") as archive:
+        archive.extractall(directory)
+    deployment = Deployment(directory, json.loads((directory / "manifest.json").read_text()))
+    deployment.manifest["waggled_sha256"] = hashlib.sha256(waggled.read_bytes()).hexdigest()
+    deployment.node.program = waggled
+    lists = [[random.gauss(0, 1) for _ in range(128)] for _ in range(100)]
+    lists[1:] = [struct.unpack("128f", struct.pack("128f", *one)) for one in lists[1:]]
+    with deployment:
+        _, client = deployment.tenants()[0]
+        before = client.ok("GET", "/graph/stats")["storage_bytes"]
+        options = "OPTIONS {indexConfig: {`vector.dimensions`: 128}}"
+        cypher(client, f"CREATE VECTOR INDEX passages FOR (p:Passage) ON p.e {options}")
+        cypher(client, "UNWIND range(0, 99) AS n CREATE (:Passage {n: n, e: $all[n]})", all=lists)
+        added = client.ok("GET", "/graph/stats")["storage_bytes"] - before
+        deployment.node.kill9()
+    return deployment.manifest | {"graph_lists": {"lists": lists, "bytes_without": before, "bytes": added}}
+
+
+def write_fixture(directory, mode, waggled):
+    """Returns the manifest."""
+    if mode == "unfinalized":
+        return add_graph_lists(directory, waggled)
+    is_tiered = mode in TIERED_MODES
+    settings, quantization = (TIERED_MODES[mode], None) if is_tiered else MODES[mode]
+    kind = tiered_sample.TieredDeployment if is_tiered else Deployment
+    deployment = kind(directory, new_manifest(settings, waggled))
+    deployment.node.program = waggled
+    with deployment:
+        if is_tiered:
+            tiered_sample.populate(deployment)
+        else:
+            populate(deployment, quantization)
+    return deployment.manifest
+
+
 def pack(directory, target):
     def portable(member):
         file = directory / member.name
@@ -124,18 +164,9 @@ def main():
         if (options.output / f"{mode}.tar.xz").exists():
             parser.error(f"{options.output} has {mode} already, and fixtures are never rewritten")
     for mode in options.modes:
-        is_tiered = mode in TIERED_MODES
-        settings, quantization = (TIERED_MODES[mode], None) if is_tiered else MODES[mode]
         with tempfile.TemporaryDirectory() as scratch:
-            kind = tiered_sample.TieredDeployment if is_tiered else Deployment
-            deployment = kind(Path(scratch), new_manifest(settings, options.waggled))
-            deployment.node.program = options.waggled.resolve()
-            with deployment:
-                if is_tiered:
-                    tiered_sample.populate(deployment)
-                else:
-                    populate(deployment, quantization)
-            Path(scratch, "manifest.json").write_text(json.dumps(deployment.manifest))
+            manifest = write_fixture(Path(scratch), mode, options.waggled.resolve())
+            Path(scratch, "manifest.json").write_text(json.dumps(manifest))
             options.output.mkdir(parents=True, exist_ok=True)
             pack(Path(scratch), options.output / f"{mode}.tar.xz")
 

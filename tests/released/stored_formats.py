@@ -1,24 +1,20 @@
-"""Lists what a stopped node has stored that a release cannot read. It reads the store with RocksDB's own C API."""
+"""Lists what a stopped node has stored that release 0.3.0 cannot read. It uses RocksDB's own C API."""
 
 import ctypes
 import ctypes.util
 from ctypes import byref, c_char_p, c_size_t, c_void_p
 
 FAMILIES = (b"default", b"raft_log", b"points")
-# The newest version that a release reads. Kinds of records with version 0 carry none, or are not checked.
-FIRST_RELEASE = {
+# The newest version that it reads. Kinds of records with version 0 carry none, or are not checked.
+READABLE_BY_0_3 = {
     **{f"points {kind}": 0 for kind in "STXRGOQVW"},
-    **{f"meta {kind}": 0 for kind in "uUnAEh"},
-    **{f"group {kind}": 0 for kind in "AEDGMHUKXSL"},
-    **{"points P": 2, "points Z": 2, "points N": 2, "points M": 1},
-    **{"meta K": 6, "meta C": 4, "meta H": 4, "meta W": 1, "meta w": 1, "meta D": 1, "meta z": 1, "meta Y": 1},
-    **{"raft record": 1, "log entry": 4, "segment": 1, "backup": 2, "audit record": 1},
-}
-READABLE = {
-    "0.1.0": FIRST_RELEASE,
-    "0.2.0": FIRST_RELEASE
-    | {"points P": 3, "points Z": 3, "points F": 1, "points B": 1, "vector reference": 1}
-    | {"meta K": 8, "meta C": 5, "meta W": 2, "meta f": 1, "meta z": 2, "log entry": 7, "segment": 2, "backup": 3},
+    **{f"meta {kind}": 0 for kind in "nAEh"},
+    **{f"group {kind}": 0 for kind in "AEDGIMHUKXSL"},
+    **{f"points {kind}": 1 for kind in "FLM"},
+    **{f"meta {kind}": 1 for kind in "DIYfw"},
+    **{"points P": 3, "points Z": 3, "points N": 2, "points B": 2, "vector reference": 1},
+    **{"meta K": 10, "meta C": 6, "meta H": 6, "meta W": 2, "meta z": 2},
+    **{"raft record": 1, "log entry": 10, "segment": 3, "backup": 4, "audit record": 2, "audit intent": 1},
 }
 
 
@@ -66,12 +62,12 @@ def _format_of(family, key, value):
     return kind, value[0] if value else 0
 
 
-def unreadable_by(release, node):
+def unreadable_by_0_3(node):
     """Pairs of a format and its version."""
     found = {_format_of(*record) for store in node.data_dir.glob("*/kv") for record in _records(store)}
     for name, pattern in (("segment", "*.segment"), ("backup", "*.wgb")):
         found |= {(name, file.read_bytes()[8]) for file in node.data_dir.rglob(pattern)}
     found |= {("audit record", 1 + ('"intent":' in file.read_text())) for file in node.audit_dir.glob("*.jsonl")}
     assert {name for name, _ in found} >= {"log entry", "points P", "segment", "backup", "audit record"}
-    newest = READABLE[release]
+    newest = READABLE_BY_0_3
     return {(name, version) for name, version in found if name not in newest or 0 < newest[name] < version}

@@ -10,7 +10,7 @@ from node import built
 from released_checks import check_deployment, check_points, scores_of
 from tenant_writer import TenantWriter
 
-STORED_ONCE = ["595121a/standalone", "595121a/multi-tenant"]
+STORED_ONCE = [f"{release}/{mode}" for release in ("595121a", "2975cec") for mode in ("standalone", "multi-tenant")]
 
 
 def test_every_point_is_served_from_the_released_files(upgraded):
@@ -93,7 +93,6 @@ def test_a_collection_keeps_its_text_analysis_until_it_is_reindexed(upgraded):
     dancing = found("dances")
     assert dancing and not found("creme")
     assert client.ok("GET", "/collections/texts")["text_analysis"]["tokenizer"] == "basic"
-    upgraded.operator().ok("POST", "/cluster/upgrade/finalize")
     client.ok("POST", "/collections/texts/reindex", {"text_analysis": {"tokenizer": None, "accent_folding": None}})
     wait_for(lambda: found("creme") == {"accent"}, "the reindex")
     assert found("dances") == dancing

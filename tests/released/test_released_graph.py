@@ -1,42 +1,34 @@
-"""A graph stays in format 1 until the upgrade is finalized. Then its lists of floats become embeddings, unchanged."""
+"""A graph of format 1 gets embeddings for its lists of floats, and today's scores for its full-text index."""
 
-import numpy as np
 import pytest
 
-from cypher_client import Cypher
+from deployment import wait_for
+from property_graph_sample import INDEXES, cypher
 
-ALL = "MATCH (c:Passage) RETURN c.e ORDER BY c.n"
 
-
-@pytest.mark.parametrize("unpacked", ["595121a/standalone", "595121a/encrypted"], indirect=True)
-def test_lists_are_converted_after_finalization(upgraded):
-    def graph():
-        return Cypher(upgraded.tenants()[0][1])
-
-    def stored_bytes():
-        return graph().client.ok("GET", "/graph/stats")["storage_bytes"]
+@pytest.mark.parametrize("unpacked", ["2975cec/unfinalized"], indirect=True)
+def test_lists_are_converted_without_a_write(upgraded):
+    expected = upgraded.manifest["graph_lists"]
+    lists = expected["lists"]
 
     def check():
-        assert graph().column(ALL) == lists
+        _, client = upgraded.tenants()[0]
+        assert cypher(client, "MATCH (p:Passage) RETURN p.e ORDER BY p.n") == [[one] for one in lists]
         nearest = "CALL db.index.vector.queryNodes('passages', 1, $v) YIELD node RETURN node.n"
-        assert [graph().value(nearest, v=lists[n]) for n in (0, 99)] == [0, 99]
+        assert [cypher(client, nearest, v=lists[n]) for n in (0, 99)] == [[[0]], [[99]]]
+        return client.ok("GET", "/graph/stats")["storage_bytes"] - expected["bytes_without"]
 
-    rng = np.random.default_rng(1)
-    lists = [rng.normal(size=128).astype("f4" if n else "f8").tolist() for n in range(100)]
-    empty = stored_bytes()
-    graph().run("CREATE VECTOR INDEX passages FOR (c:Passage) ON c.e OPTIONS {indexConfig: {`vector.dimensions`: 128}}")
-    graph().rows("UNWIND range(0, 99) AS n CREATE (:Passage {n: n, e: $all[n]})", all=lists)
-    for newer in ("CREATE ({p: point({x: 1, y: 2})})", "CREATE TEXT INDEX FOR (c:Passage) ON c.t"):
-        refused = graph().send(newer)
-        assert refused.status == 409 and "finalize" in refused.text, refused
-    as_lists = stored_bytes() - empty
-    upgraded.node.restart()
-    check()
-
-    upgraded.operator().ok("POST", "/cluster/upgrade/finalize")
-    graph().run("CREATE ({p: point({x: 1, y: 2})})")
-    assert stored_bytes() - empty < 0.7 * as_lists
-    check()
+    wait_for(lambda: check() < 0.7 * expected["bytes"], "the conversion")
     upgraded.node.kill9()
     upgraded.node.start()
-    check()
+    assert check() < 0.7 * expected["bytes"]
+
+
+@pytest.mark.parametrize("unpacked", ["595121a/standalone"], indirect=True)
+def test_an_old_full_text_index_scores_as_a_new_one(upgraded):
+    client = upgraded.operator()
+    search = "CALL db.index.fulltext.queryNodes('bee_note', 'dances rest*') YIELD node, score RETURN node.key, score"
+    old = sorted(cypher(client, search))
+    cypher(client, "DROP INDEX bee_note")
+    cypher(client, INDEXES["bee_note"])
+    assert old and sorted(cypher(client, search)) == old

@@ -18,7 +18,5 @@ def test_snapshots_stay_and_an_emptied_graph_is_filled(upgraded):
 
     snapshot = client.ok("POST", "/collections/guarded/snapshot")["id"]
     wanted |= {"collections": ["guarded"], "overwrite": True}
-    (error,) = client.ok("POST", "/hub/backups/restore", wanted)["restore_result"]["errors"]
-    assert "upgrade finalize" in error
-    client.ok("DELETE", f"/collections/guarded/snapshots/{snapshot}")
     assert client.ok("POST", "/hub/backups/restore", wanted)["success"]
+    client.ok("POST", f"/collections/guarded/snapshots/{snapshot}/restore")

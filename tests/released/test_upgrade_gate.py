@@ -1,4 +1,4 @@
-"""A node on a release's data writes only that release's formats until the upgrade is finalized."""
+"""A node on any release's data writes only formats of release 0.3.0 until the upgrade is finalized."""
 
 import json
 import os
@@ -15,20 +15,14 @@ from identity_world import IdentityWorld
 from node import Node, NodeFailed, built
 from operator_commands import doctor, wagglectl
 from released_checks import check_deployment
-from stored_formats import unreadable_by
+from stored_formats import unreadable_by_0_3
 from tenant_writer import GRAPH_DIMENSION, GRAPH_ROWS, TenantWriter
 
-RELEASES = {"8520bde": "0.1.0", "595121a": "0.2.0"}
 GOLDEN_FILE = Path(__file__).resolve().parents[1] / "golden" / "format_version_v1.txt"
 
 
 def archives(*names):
     return pytest.mark.parametrize("unpacked", names, indirect=True)
-
-
-@pytest.fixture
-def release(request):
-    return RELEASES[request.node.callspec.params["unpacked"].partition("/")[0]]
 
 
 def status(deployment):
@@ -49,9 +43,9 @@ def write_with_a_request_id(client, name):
 
 
 @archives(
-    "8520bde/multi-tenant", "595121a/multi-tenant", pytest.param("595121a/tenant-databases", marks=pytest.mark.full)
+    "8520bde/multi-tenant", "2975cec/multi-tenant", pytest.param("595121a/tenant-databases", marks=pytest.mark.full)
 )
-def test_new_formats_begin_with_finalization(upgraded, release):
+def test_new_formats_begin_with_finalization(upgraded):
     tenant, client = upgraded.tenants()[0]
     writer = TenantWriter(tenant["name"])
     writer.client, writer.collections = client, tenant["expected"]["final"]
@@ -67,26 +61,24 @@ def test_new_formats_begin_with_finalization(upgraded, release):
     client.ok("POST", "/hub/backups", {"name": "pending", "format": "native"})
     write_with_a_request_id(client, "pending")
     upgraded.node.kill9()
-    assert unreadable_by(release, upgraded.node) == set()
+    assert unreadable_by_0_3(upgraded.node) == set()
 
     upgraded.node.start()
     assert upgraded.operator().ok("POST", "/cluster/upgrade/finalize")["state"] == "finalized"
     upgraded.compact()
     write_with_a_request_id(upgraded.tenants()[0][1], "finalized")
     upgraded.node.kill9()
-    new = unreadable_by(release, upgraded.node)
-    assert {("log entry", 8), ("meta I", 1)} <= new
-    assert (("vector reference", 1) in new) == (release == "0.1.0")
+    assert unreadable_by_0_3(upgraded.node) == {("log entry", 11), ("meta K", 11), ("meta C", 7)}
 
 
-@archives("8520bde/encrypted", "595121a/encrypted")
-def test_the_state_outlives_its_file(upgraded, release):
+@archives("8520bde/encrypted", "2975cec/encrypted")
+def test_the_state_outlives_its_file(upgraded):
     node = upgraded.node
-    assert status(upgraded)["rollback_to"] == release
+    assert status(upgraded)["rollback_to"] == "0.3.0"
     node.kill9()
-    version_file(node).write_text("19" + version_file(node).read_text()[2:])
+    version_file(node).write_text("20" + version_file(node).read_text()[2:])
     node.start()
-    assert status(upgraded)["rollback_to"] == release
+    assert status(upgraded)["rollback_to"] == "0.3.0"
     upgraded.operator().ok("POST", "/cluster/upgrade/finalize")
     node.kill9()
     version_file(node).unlink()
@@ -94,29 +86,28 @@ def test_the_state_outlives_its_file(upgraded, release):
     assert (status(upgraded)["state"], status(upgraded)["rollback_to"]) == ("finalized", None)
 
 
-@archives("8520bde/multi-tenant")
-def test_features_name_the_command_that_enables_them(upgraded):
-    (tenant, client), operator = upgraded.tenants()[0], upgraded.operator()
+@archives("2975cec/multi-tenant")
+def test_only_an_operator_finalizes(upgraded):
+    (_, client), operator = upgraded.tenants()[0], upgraded.operator()
     token = IdentityWorld(upgraded.node).token("root", upgraded.manifest["root_password"])
-    requests = [
-        (client, "POST", "/cypher", {"query": "CREATE (:Bee)"}),
-        (client, "PUT", "/qdrant/collections/words", {"sparse_vectors": {"s": {}}}),
-        (client, "DELETE", f"/collections/docs/snapshots/{tenant['snapshot']}"),
-        (operator, "PUT", f"/hub/tenant/{tenant['id']}/quota", {"limits": {"node_count": 5}}),
-    ]
     assert client.post("/cluster/upgrade/finalize").status == 403
     assert operator.post("/cluster/upgrade/finalize", {"dry_run": True}).status == 400
     assert wagglectl(upgraded.node, token, "--dry-run", "upgrade", "finalize").returncode == 2
-    for sender, *request in requests:
-        answer = sender.request(*request)
-        assert answer.status == 409 and "wagglectl upgrade finalize" in answer.text, answer
     [finding] = doctor(upgraded.node, token, "upgrade")
-    assert finding["result"] == "warning" and "rolled back to 0.1.0" in finding["detail"]
+    assert finding["result"] == "warning" and "rolled back to 0.3.0" in finding["detail"]
     for _ in range(2):
         assert wagglectl(upgraded.node, token, "upgrade", "finalize").stdout == "The upgrade is finalized\n"
     assert doctor(upgraded.node, token, "upgrade") == []
-    for sender, *request in requests:
-        sender.ok(*request)
+
+
+@archives("8520bde/multi-tenant")
+def test_data_below_the_floor_has_all_features_of_the_floor_at_once(upgraded):
+    tenant, client = upgraded.tenants()[0]
+    client.ok("POST", "/cypher", {"query": "CREATE (:Bee {at: point({x: 1, y: 2})})"})
+    client.ok("PUT", "/qdrant/collections/words", {"sparse_vectors": {"s": {}}})
+    client.ok("DELETE", f"/collections/docs/snapshots/{tenant['snapshot']}")
+    upgraded.operator().ok("PUT", f"/hub/tenant/{tenant['id']}/quota", {"limits": {"node_count": 5}})
+    assert status(upgraded)["state"] == "pending"
 
 
 def test_it_finalizes_by_itself_unless_it_is_held(tmp_path):

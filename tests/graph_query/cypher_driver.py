@@ -55,7 +55,7 @@ class Graph:
         self._ask({"procedure": name, "inputs": inputs, "outputs": outputs, "rows": rows})
 
     def run(self, query, parameters=None, **options):
-        """The options are timeout_ms, memory_bytes, steps, rows_max, in_transaction, candidates and before_upgrade."""
+        """The options are timeout_ms, memory_bytes, steps, rows_max, in_transaction and candidates."""
         answer = self._ask({"query": query, "parameters": parameters or {}, **options})
         if "message" in answer:
             raise CypherError(answer)

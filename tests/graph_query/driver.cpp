@@ -85,8 +85,6 @@ class test_analyzers final : public text_analyzers {
 };
 
 const test_analyzers analyzers;
-/// Whether the present request is to write as release 0.2.0 did.
-bool before_upgrade = false;
 
 /// Proposes the ids of the request, whatever the query.
 candidate_source fixed_candidates(const json_value& ids) {
@@ -109,7 +107,6 @@ class session {
         std::chrono::steady_clock::now() + std::chrono::milliseconds(number(request, "timeout_ms", 300'000)),
         never_stopped);
     const char* phase = "compile time";
-    before_upgrade = request["before_upgrade"].present();
     try {
       const auto working = memory_graph::fork(committed_);
       const statement compiled(text, *working, procedures);
@@ -196,8 +193,7 @@ class session {
     committed_ = std::move(next);
   }
 
-  std::shared_ptr<const memory_graph> committed_ =
-      std::make_shared<memory_graph>(&analyzers, [] { return !before_upgrade; });
+  std::shared_ptr<const memory_graph> committed_ = std::make_shared<memory_graph>(&analyzers);
 };
 
 }  // namespace

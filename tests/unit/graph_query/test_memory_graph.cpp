@@ -22,7 +22,8 @@ class split_at_spaces final : public text_analyzers {
  public:
   std::vector<std::string> names() const override { return {"spaces"}; }
   std::string default_name() const override { return "spaces"; }
-  void terms(std::string_view, std::string_view text, role, function_ref<void(std::string_view)> visit) const override {
+  void terms(std::string_view, std::string_view text, role,
+             waggle::function_ref<void(std::string_view)> visit) const override {
     while (!text.empty()) {
       const auto word = text.substr(0, text.find(' '));
       visit(word);

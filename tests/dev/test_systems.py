@@ -57,3 +57,19 @@ def test_another_system_is_told_at_once_what_works(tmp_path, release, architectu
     assert done.returncode == 1
     assert "Debian 12 and 13" in done.stderr and "release archive" in done.stderr
     assert not (tmp_path / "apt-was-run").exists()
+
+
+def test_lint_installs_the_libraries_that_it_reads(tmp_path):
+    environment = with_programs(
+        tmp_path,
+        cat=f'[ "$1" = /etc/debian_version ] && echo 12.11 || exec {shutil.which("cat")} "$@"',
+        dpkg="echo amd64",
+        dpkg_query="exit 1",
+        apt_cache="echo libboost1.81-dev",
+        apt_get='[ "$1" = update ]',
+        sudo='exec "$@"',
+    )
+    script = shutil.copy(REPOSITORY / "waggle", tmp_path)  # a copy keeps its log out of the checkout
+    (tmp_path / "tools").symlink_to(REPOSITORY / "tools")
+    done = subprocess.run([script, "lint"], env=environment, capture_output=True, text=True, check=False)
+    assert {"clang-tidy-22", "python3-numpy", "doctest-dev"} <= set(done.stdout.split())

@@ -29,6 +29,8 @@ def run(arguments: list[str]) -> int:
             tally = commands.test(wanted, Path(cwd))
         case ["check"]:
             tally = commands.check()
+        case ["check", "--changed", *revision]:
+            tally = commands.check_changed(revision[0] if revision else "HEAD")
         case ["check", "--full", *stages]:
             tally = commands.full_check(stages)
         case ["fuzz", seconds]:

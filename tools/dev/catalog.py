@@ -34,8 +34,12 @@ TSAN_SUITES = ("runtime", "auth")
 # Links to the nodes of the TSAN tree, and to the other programs of the release.
 TSAN_PROGRAMS = TSAN.path / "programs"
 
-LINT = Suite("linters", [sys.executable, "-m", "tools.lint"], seconds_max=3600)
-THOROUGH_LINT = replace(LINT, command=[*LINT.command, "--thorough"], seconds_max=LONG_RUNS_SECONDS_MAX)
+THOROUGH_LINT = Suite("linters", [sys.executable, "-m", "tools.lint", "--thorough"], seconds_max=LONG_RUNS_SECONDS_MAX)
+
+
+def left_out() -> tuple[str, ...]:
+    """The Python tests that a check cannot run."""
+    return (*UPGRADE_TESTS, ARM64_TESTS, *(() if TCK_FOLDER.is_dir() else (TCK_TESTS,)))
 
 
 def native_suites(tree: BuildTree, full: bool = True) -> list[Suite]:

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path
 
-from tools.dev import catalog, tsan_tests
+from tools.dev import catalog, changes, tsan_tests
 from tools.dev.build import FUZZ, RELEASE, RELEASE_FILE, TSAN, BuildTree
 from tools.dev.catalog import UPGRADE_TESTS
 from tools.dev.process import CORES, ROOT, CommandError
@@ -44,7 +44,21 @@ def test(arguments: Sequence[str], cwd: Path) -> Tally:
 
 def check() -> Tally:
     RELEASE.build()
-    return run_suites([catalog.LINT, *catalog.native_suites(RELEASE, full=False)], LOGS, CORES) + _quick_stage()
+    return run_suites(catalog.native_suites(RELEASE, full=False), LOGS, CORES) + _quick_stage()
+
+
+def check_changed(revision: str) -> Tally:
+    """The part of `check` that the changes since the revision can affect."""
+    paths = changes.changed_files(revision)
+    if not paths:
+        raise CommandError(f"nothing differs from {revision}; name an earlier commit, such as: --changed HEAD~1")
+    chosen = changes.affected(paths)
+    folders = {RELEASE.path / folder for folder, _ in chosen.native}
+    native = [suite for suite in catalog.native_suites(RELEASE, full=False) if Path(suite.command[0]).parent in folders]
+    files = sorted(file for file in chosen.python if not file.startswith(catalog.left_out()))
+    print(f"{len(paths)} changed files affect {len(native)} C++ suites and {len(files)} Python files", flush=True)
+    RELEASE.build(catalog.targets_of(RELEASE, native) + chosen.python_targets())
+    return run_suites(native, LOGS, CORES) + run_suite(catalog.pytest_suite([*files, "-m", "not full"]), LOGS)
 
 
 def full_check(wanted: Sequence[str]) -> Tally:
@@ -55,11 +69,9 @@ def full_check(wanted: Sequence[str]) -> Tally:
 
 
 def _black_box_tests(marks: str) -> list[str]:
-    tests = ["tests", *catalog.WITH_ONE_BUILD, "--durations=30", "-m", marks]
     if not catalog.TCK_FOLDER.is_dir():
         print(f"The openCypher TCK is not run: {catalog.TCK_FOLDER} does not exist. Set OPENCYPHER_TCK to its folder.")
-        tests.append(f"--ignore={catalog.TCK_TESTS}")
-    return tests
+    return ["tests", *(f"--ignore={path}" for path in catalog.left_out()), "--durations=30", "-m", marks]
 
 
 def _lint_stage() -> Tally:

@@ -9,6 +9,7 @@
 #include "storage/backup/archive_writer.hpp"
 #include "storage/backup/json_pieces.hpp"
 #include "storage/kv/damage_registry.hpp"
+#include "storage/kv/kv_store.hpp"
 
 namespace waggle {
 namespace {

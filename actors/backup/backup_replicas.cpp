@@ -9,6 +9,7 @@
 #include "base/codec.hpp"
 #include "base/log.hpp"
 #include "storage/apply/records.hpp"
+#include "storage/kv/kv_store.hpp"
 
 namespace waggle {
 namespace {

@@ -12,6 +12,7 @@
 #include "base/uuid.hpp"
 #include "base/work_limit.hpp"
 #include "storage/apply/account.hpp"
+#include "storage/apply/write_overlay.hpp"
 #include "storage/backup/archive_writer.hpp"
 #include "storage/graph/loader.hpp"
 #include "storage/log/operation.hpp"

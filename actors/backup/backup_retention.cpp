@@ -5,6 +5,7 @@
 #include "actors/backup/snapshot_backups.hpp"
 #include "base/log.hpp"
 #include "storage/apply/account.hpp"
+#include "storage/apply/write_overlay.hpp"
 #include "storage/log/operation.hpp"
 
 namespace waggle {

@@ -6,6 +6,7 @@
 #include "base/log.hpp"
 #include "storage/apply/keyspace.hpp"
 #include "storage/apply/records.hpp"
+#include "storage/kv/kv_store.hpp"
 #include "storage/log/operation.hpp"
 
 namespace waggle {

@@ -4,6 +4,8 @@
 
 #include "storage/apply/keyspace.hpp"
 #include "storage/apply/records.hpp"
+#include "storage/kv/fwd.hpp"
+#include "storage/kv/kv_batch.hpp"
 #include "storage/kv/kv_store.hpp"
 
 namespace waggle {

@@ -3,6 +3,7 @@
 #include "actors/backup/snapshot_listing.hpp"
 #include "actors/runtime/async_event.hpp"
 #include "storage/apply/account.hpp"
+#include "storage/apply/write_overlay.hpp"
 
 namespace waggle {
 namespace {

@@ -9,6 +9,7 @@
 #include "storage/apply/records.hpp"
 #include "storage/apply/vector_rules.hpp"
 #include "storage/backup/snapshot_file.hpp"
+#include "storage/log/operation.hpp"
 
 namespace waggle {
 namespace {

@@ -8,10 +8,12 @@
 #include "actors/jobs/job_output.hpp"
 #include "storage/apply/account.hpp"
 #include "storage/apply/preconditions.hpp"
+#include "storage/apply/write_overlay.hpp"
 #include "storage/backup/json_pieces.hpp"
 #include "storage/backup/native_archive_reader.hpp"
 #include "storage/backup/snapshot_file.hpp"
 #include "storage/backup/tenant_view.hpp"
+#include "storage/kv/kv_store.hpp"
 #include "storage/log/operation.hpp"
 
 namespace waggle {

@@ -1,6 +1,7 @@
 #include "actors/backup/snapshot_listing.hpp"
 
 #include "actors/data/collection_reader.hpp"
+#include "storage/apply/write_overlay.hpp"
 
 namespace waggle {
 

@@ -5,6 +5,7 @@
 #include "base/json.hpp"
 #include "storage/apply/preconditions.hpp"
 #include "storage/apply/records.hpp"
+#include "storage/apply/write_overlay.hpp"
 
 namespace waggle {
 namespace {

@@ -8,6 +8,7 @@
 #include "actors/runtime/jobs.hpp"
 #include "base/uuid.hpp"
 #include "storage/apply/preconditions.hpp"
+#include "storage/apply/write_overlay.hpp"
 
 namespace waggle {
 namespace {

@@ -10,20 +10,22 @@
 #include "actors/client/embedding_cache.hpp"
 #include "actors/client/spread_access.hpp"
 #include "actors/client/write_pressure.hpp"
-#include "actors/data/collection_reader.hpp"
 #include "actors/protocol/call_context.hpp"
 #include "actors/protocol/embedder.hpp"
 #include "actors/runtime/jobs.hpp"
 #include "base/work_limit.hpp"
-#include "storage/apply/tenant_record.hpp"
+#include "storage/apply/fwd.hpp"
 #include "storage/log/fwd.hpp"
 
 namespace waggle {
 
+class collection_reader;
 class offload_access;
 class snapshot_archive;
 class tenant_graph;
 class tenant_roll;
+struct collection_config;
+struct collection_summary;
 struct directory_handle;
 struct node_services;
 struct write_command;

@@ -6,6 +6,7 @@
 #include "actors/runtime/ask.hpp"
 #include "base/limits.hpp"
 #include "storage/log/entry_codec.hpp"
+#include "storage/log/operation.hpp"
 
 namespace waggle {
 

@@ -2,6 +2,7 @@
 
 #include "storage/apply/keyspace.hpp"
 #include "storage/apply/records.hpp"
+#include "storage/kv/kv_store.hpp"
 #include "storage/log/operation.hpp"
 
 namespace waggle {

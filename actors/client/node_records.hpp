@@ -10,7 +10,7 @@
 
 #include "actors/client/ledger.hpp"
 #include "storage/apply/record_change.hpp"
-#include "storage/kv/kv_store.hpp"
+#include "storage/kv/fwd.hpp"
 
 namespace waggle {
 

@@ -7,6 +7,7 @@
 #include "actors/runtime/lanes.hpp"
 #include "base/checksum.hpp"
 #include "base/codec.hpp"
+#include "storage/kv/kv_store.hpp"
 
 namespace waggle {
 namespace {

@@ -2,10 +2,12 @@
 // the points are: in the tenant's group, or in that of a distributed collection's shard.
 #include "actors/client/database.hpp"
 #include "actors/client/refusal.hpp"
+#include "actors/data/collection_reader.hpp"
 #include "actors/protocol/services.hpp"
 #include "actors/protocol/write_command.hpp"
 #include "actors/runtime/spare_memory.hpp"
 #include "storage/apply/snapshot_task.hpp"
+#include "storage/kv/kv_store.hpp"
 
 namespace waggle {
 namespace {

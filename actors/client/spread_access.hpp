@@ -4,7 +4,9 @@
 #include <functional>
 #include <memory>
 
-#include "storage/apply/write_outcome.hpp"
+#include "base/error.hpp"
+#include "base/ids.hpp"
+#include "storage/apply/fwd.hpp"
 
 namespace waggle {
 

@@ -4,6 +4,7 @@
 
 #include "actors/runtime/jobs.hpp"
 #include "storage/apply/account.hpp"
+#include "storage/apply/write_overlay.hpp"
 
 namespace waggle {
 namespace {

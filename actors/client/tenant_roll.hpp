@@ -13,7 +13,7 @@
 #include "base/clock.hpp"
 #include "base/tenant_context.hpp"
 #include "storage/apply/reported.hpp"
-#include "storage/kv/kv_store.hpp"
+#include "storage/kv/fwd.hpp"
 
 namespace waggle {
 

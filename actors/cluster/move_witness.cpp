@@ -7,6 +7,7 @@
 #include "actors/runtime/ask.hpp"
 #include "actors/runtime/jobs.hpp"
 #include "base/codec.hpp"
+#include "storage/kv/kv_store.hpp"
 
 namespace waggle {
 namespace {

@@ -7,6 +7,7 @@
 #include "actors/runtime/lanes.hpp"
 #include "base/codec.hpp"
 #include "base/log.hpp"
+#include "storage/kv/kv_store.hpp"
 #include "storage/log/operation.hpp"
 
 namespace waggle {

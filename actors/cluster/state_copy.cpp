@@ -10,6 +10,7 @@
 #include "cluster/control/copied_state.hpp"
 #include "storage/apply/group_scan.hpp"
 #include "storage/apply/home_group.hpp"
+#include "storage/kv/kv_store.hpp"
 #include "storage/kv/lost_record_transfer.hpp"
 #include "storage/log/lz4_block.hpp"
 

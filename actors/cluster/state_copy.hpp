@@ -18,7 +18,7 @@
 #include "actors/runtime/task_group.hpp"
 #include "metrics/metrics.hpp"
 #include "storage/apply/annex.hpp"
-#include "storage/kv/kv_store.hpp"
+#include "storage/kv/fwd.hpp"
 
 namespace waggle {
 

@@ -8,6 +8,7 @@
 #include "actors/runtime/jobs.hpp"
 #include "base/log.hpp"
 #include "cluster/control/store_replacement.hpp"
+#include "storage/kv/kv_store.hpp"
 #include "storage/kv/store_damage.hpp"
 
 namespace waggle {

@@ -10,7 +10,7 @@
 #include "actors/protocol/peer_rpc.hpp"
 #include "actors/runtime/task_group.hpp"
 #include "cluster/control/member_book.hpp"
-#include "storage/kv/kv_store.hpp"
+#include "storage/kv/fwd.hpp"
 
 namespace waggle {
 

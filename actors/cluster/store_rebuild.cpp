@@ -11,7 +11,9 @@
 #include "cluster/control/added_groups.hpp"
 #include "cluster/control/copied_state.hpp"
 #include "storage/apply/residence.hpp"
+#include "storage/kv/kv_store.hpp"
 #include "storage/log/entry_codec.hpp"
+#include "storage/log/operation.hpp"
 
 namespace waggle {
 namespace {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/data/segment_transfer.hpp"
+#include "actors/data/view_cell.hpp"
 #include "actors/runtime/ask.hpp"
 #include "actors/runtime/jobs.hpp"
 #include "base/codec.hpp"

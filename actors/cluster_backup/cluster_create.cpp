@@ -7,6 +7,7 @@
 #include "base/log.hpp"
 #include "base/uuid.hpp"
 #include "storage/backup/cluster_encryption.hpp"
+#include "storage/kv/kv_store.hpp"
 #include "storage/log/operation.hpp"
 
 namespace waggle {

@@ -7,6 +7,7 @@
 #include "base/checksum.hpp"
 #include "storage/apply/account.hpp"
 #include "storage/apply/records.hpp"
+#include "storage/apply/write_overlay.hpp"
 #include "storage/backup/native_writer.hpp"
 #include "storage/log/operation.hpp"
 

@@ -1,5 +1,6 @@
 #include "actors/cypher/graph_copy.hpp"
 
+#include "actors/data/collection_reader.hpp"
 #include "base/work_limit.hpp"
 #include "storage/graph/loader.hpp"
 

@@ -5,6 +5,7 @@
 
 #include "base/work_limit.hpp"
 #include "storage/graph/embedding_points.hpp"
+#include "storage/shard/shard_view.hpp"
 
 namespace waggle::ops {
 namespace {

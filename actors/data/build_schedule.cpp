@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "actors/data/collection_reader.hpp"
+#include "actors/data/view_cell.hpp"
 
 namespace waggle {
 namespace {

@@ -4,6 +4,7 @@
 #include <map>
 
 #include "actors/data/shard_loader.hpp"
+#include "actors/data/view_cell.hpp"
 #include "base/codec.hpp"
 #include "base/limits.hpp"
 #include "storage/apply/lost_points.hpp"

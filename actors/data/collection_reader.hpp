@@ -12,72 +12,26 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/data/shard_memory.hpp"
+#include "actors/data/collection_summary.hpp"
 #include "actors/runtime/async_event.hpp"
 #include "base/clock.hpp"
 #include "base/error.hpp"
 #include "storage/apply/collection_store.hpp"
 #include "storage/apply/keyspace.hpp"
 #include "storage/apply/point_record.hpp"
-#include "storage/kv/kv_store.hpp"
+#include "storage/kv/fwd.hpp"
 #include "storage/shard/shard_view.hpp"
 
 namespace waggle {
 
+class view_cell;
 struct lost_page;
 struct node_services;
-
-/// Where a shard actor publishes and everyone else reads.
-class view_cell {
- public:
-  std::shared_ptr<const shard_view> view() const { return view_.load(); }
-  void publish(std::shared_ptr<const shard_view> view) { view_.store(std::move(view)); }
-  /// A file of the view is marked as damaged: whoever reads asks the shard for a newer view first.
-  bool shows_damaged_file() const;
-  void set_build_runs(bool runs) {
-    build_runs = runs;
-    changed.notify();
-  }
-  std::atomic<bool> indexing{false};  ///< a segment is being built
-  std::atomic<bool> build_runs{false};  ///< and has a thread, for which it may have to wait behind other shards
-  std::atomic<bool> degraded{false};  ///< part of the data can't be served
-  /// Unix ms; 0 = not since the rows were loaded. A build is everything from the first segment due to none due.
-  std::atomic<std::int64_t> build_began_ms{0}, build_ended_ms{0}, changed_ms{0};
-  std::atomic<std::uint32_t> build_errors{0};  ///< failed tries of that build
-  /// From then on the view shows a point that has ended: whoever reads asks the shard for a newer one first. Unix ms.
-  std::atomic<std::int64_t> good_until_ms{std::numeric_limits<std::int64_t>::max()};
-  mutable std::atomic<std::int64_t> searched_ms{0};  ///< when somebody took the view for that, roughly. Unix ms
-  mutable shard_memory memory;
-  mutable async_event changed;  ///< of the view, `build_runs` or `build_errors`
-
- private:
-  std::atomic<std::shared_ptr<const shard_view>> view_;
-};
 
 /// A shard whose index build holds up bulk writes.
 struct build_stall {
   async_event* changed = nullptr;  ///< of its cell; null: there is no such shard
   wait_time expires_in{};          ///< unless the shard is searched again
-};
-
-/// A collection's shape for listings.
-struct collection_summary {
-  collection_record record;
-  shard_counters counters;  ///< summed over the shards; points that have ended are not counted, their bytes are until they are deleted
-  std::vector<std::uint64_t> shard_points;  ///< of each shard
-  std::uint64_t index_bytes = 0;
-  std::uint64_t sealed_points = 0;  ///< in segment files that stay as they are, of those that are awake
-  std::uint64_t awake_points = 0;
-  bool indexing = false;
-  bool build_pending = false;  ///< a shard that is not loaded has a build to do; implies `indexing`
-  bool degraded = false;
-  /// Of the present build, else the last one; and of the last change or build. Unix ms, 0 = not known.
-  std::int64_t build_began_ms = 0, build_ended_ms = 0, touched_ms = 0;
-  std::uint64_t build_errors = 0;  ///< failed tries of that build
-  /// Share of the points in memory that have reached segment files; 1 when nothing is being built.
-  double progress() const {
-    return !indexing || awake_points == 0 ? 1.0 : static_cast<double>(sealed_points) / static_cast<double>(awake_points);
-  }
 };
 
 struct point_page {
@@ -154,7 +108,7 @@ class collection_reader {
  private:
   struct id_window;
   /// visit(id, stored value) for the unexpired points after a cursor, shard by shard. False goes on to the next shard.
-  result<void> scan_shards(const std::string& after, kv_store::visitor visit) const;
+  result<void> scan_shards(const std::string& after, kv_visitor visit) const;
   /// The cursor that skips `offset` points. Holds a bounded number of ids, and no value.
   result<std::string> cursor_at(std::size_t offset) const;
   std::string key_of(const std::string& id) const;

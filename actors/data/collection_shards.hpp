@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "actors/data/collection_reader.hpp"
+#include "actors/data/shard_memory.hpp"
 #include "actors/protocol/interfaces.hpp"
 #include "actors/protocol/services.hpp"
 

@@ -10,6 +10,7 @@
 #include "storage/apply/annex.hpp"
 #include "storage/apply/parents.hpp"
 #include "storage/apply/rehearsal.hpp"
+#include "storage/apply/tenant_record.hpp"
 #include "storage/apply/write_overlay.hpp"
 #include "storage/log/entry_codec.hpp"
 

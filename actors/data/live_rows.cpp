@@ -4,6 +4,8 @@
 
 #include "storage/apply/lost_points.hpp"
 #include "storage/apply/nearby_points.hpp"
+#include "storage/apply/write_overlay.hpp"
+#include "storage/kv/kv_store.hpp"
 #include "storage/kv/lost_vector_marks.hpp"
 
 namespace waggle {

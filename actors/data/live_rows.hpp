@@ -1,7 +1,7 @@
 #pragma once
 // A shard's live rows in the order of writing, read from the store. Blocking; any thread.
 #include "storage/apply/keyspace.hpp"
-#include "storage/kv/kv_store.hpp"
+#include "storage/kv/fwd.hpp"
 #include "storage/segment/segment_format.hpp"
 
 namespace waggle {

@@ -5,9 +5,11 @@
 
 #include "actors/data/disk_mode.hpp"
 #include "actors/data/live_rows.hpp"
+#include "actors/data/view_cell.hpp"
 #include "base/codec.hpp"
 #include "base/time_slice.hpp"
 #include "storage/apply/records.hpp"
+#include "storage/kv/kv_store.hpp"
 #include "storage/schema/collection_schema.hpp"
 #include "storage/seal/guard.hpp"
 #include "storage/segment/segment_file.hpp"

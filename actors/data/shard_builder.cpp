@@ -4,6 +4,8 @@
 #include <caf/send.hpp>
 #include <utility>
 
+#include "actors/data/shard_memory.hpp"
+#include "actors/data/view_cell.hpp"
 #include "actors/runtime/spare_memory.hpp"
 #include "base/log.hpp"
 #include "storage/index/spare_cores.hpp"

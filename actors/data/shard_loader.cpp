@@ -13,6 +13,7 @@
 #include "storage/apply/snapshot_task.hpp"
 #include "storage/apply/tier_record.hpp"
 #include "storage/index/spare_cores.hpp"
+#include "storage/kv/kv_store.hpp"
 #include "storage/segment/block_cache.hpp"
 #include "storage/segment/file_io.hpp"
 #include "storage/segment/graph_checkpoint.hpp"

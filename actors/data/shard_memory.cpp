@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "actors/data/collection_reader.hpp"
+#include "actors/data/view_cell.hpp"
 #include "storage/apply/records.hpp"
 #include "storage/index/four_bit_codes.hpp"
 #include "storage/log/operation.hpp"

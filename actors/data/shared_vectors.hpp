@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "storage/apply/keyspace.hpp"
-#include "storage/kv/kv_store.hpp"
+#include "storage/kv/fwd.hpp"
 
 namespace waggle {
 

@@ -5,6 +5,7 @@
 #include "actors/data/collection_reader.hpp"
 #include "storage/apply/graph_header.hpp"
 #include "storage/apply/snapshot_task.hpp"
+#include "storage/apply/write_outcome.hpp"
 
 namespace waggle {
 namespace {

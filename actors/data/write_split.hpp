@@ -4,7 +4,7 @@
 
 #include "actors/protocol/messages.hpp"
 #include "actors/protocol/write_command.hpp"
-#include "storage/apply/write_outcome.hpp"
+#include "storage/apply/fwd.hpp"
 
 namespace waggle {
 

@@ -2,8 +2,10 @@
 
 #include <algorithm>
 
+#include "actors/data/collection_reader.hpp"
 #include "actors/protocol/write_command.hpp"
 #include "actors/versions/open_steps.hpp"
+#include "storage/apply/write_outcome.hpp"
 #include "storage/schema/collection_schema.hpp"
 
 namespace waggle::documents {

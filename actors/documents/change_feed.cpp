@@ -5,6 +5,7 @@
 #include "actors/data/collection_reader.hpp"
 #include "storage/apply/change_trim.hpp"
 #include "storage/apply/records.hpp"
+#include "storage/kv/kv_store.hpp"
 
 namespace waggle::documents {
 namespace {

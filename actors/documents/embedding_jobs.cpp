@@ -10,6 +10,8 @@
 #include "base/log.hpp"
 #include "storage/apply/account.hpp"
 #include "storage/apply/staged_chunks.hpp"
+#include "storage/apply/write_overlay.hpp"
+#include "storage/kv/kv_store.hpp"
 #include "storage/schema/collection_schema.hpp"
 
 namespace waggle {

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "actors/jobs/job_runner.hpp"
-#include "storage/apply/collection_record.hpp"
+#include "storage/apply/fwd.hpp"
 
 namespace waggle {
 

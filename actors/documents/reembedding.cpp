@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/data/collection_reader.hpp"
 #include "actors/documents/change_feed.hpp"
 #include "actors/documents/embedding_jobs.hpp"
 #include "actors/documents/replacement_plan.hpp"

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "storage/apply/tenant_record.hpp"
+
 namespace waggle {
 
 boost::asio::awaitable<std::optional<quota_refusal>> growth_adviser::objection(tenant_id tenant, quota_type type,

@@ -2,8 +2,9 @@
 // HiveHub's opinion on growth (hub.use_check_quota, contract hub.md §5). Only an explicit no counts: without an opinion the
 // tenant's own limits decide alone, and what these refuse HiveHub is not asked about. Any thread.
 #include "actors/protocol/hub_api.hpp"
-#include "storage/apply/tenant_record.hpp"
+#include "storage/apply/fwd.hpp"
 #include "storage/apply/write_outcome.hpp"
+#include "storage/log/quota_limits.hpp"
 
 namespace waggle {
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/protocol/account_board.hpp"
 #include "config/settings.hpp"
 #include "storage/apply/graph_header.hpp"
 

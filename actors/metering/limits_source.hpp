@@ -6,12 +6,12 @@
 
 #include "actors/client/tenant_roll.hpp"
 #include "actors/metering/tenant_limits.hpp"
-#include "actors/protocol/account_board.hpp"
 #include "actors/protocol/hub_api.hpp"
 #include "config/entitlement_settings.hpp"
 
 namespace waggle {
 
+class account_board;
 struct settings;
 
 /// Each limit that HiveHub said, on top of the configured ones.

@@ -3,6 +3,7 @@
 #include <limits>
 
 #include "actors/client/refusal.hpp"
+#include "actors/protocol/account_board.hpp"
 
 namespace waggle::rest {
 namespace {

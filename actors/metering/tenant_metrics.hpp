@@ -13,11 +13,14 @@
 #include <vector>
 
 #include "actors/metering/tenant_limits.hpp"
-#include "actors/protocol/account_board.hpp"
 #include "actors/protocol/call_context.hpp"
 #include "actors/runtime/types.hpp"
 #include "config/settings.hpp"
 #include "metrics/metrics.hpp"
+
+namespace waggle {
+class account_board;
+}
 
 namespace waggle::rest {
 

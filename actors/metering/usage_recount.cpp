@@ -4,6 +4,7 @@
 
 #include "actors/runtime/jobs.hpp"
 #include "base/log.hpp"
+#include "storage/apply/tenant_record.hpp"
 
 namespace waggle {
 namespace {

@@ -5,11 +5,13 @@
 
 #include "actors/data/disk_mode.hpp"
 #include "actors/data/shard_loader.hpp"
+#include "actors/data/view_cell.hpp"
 #include "actors/offload/object_transfer.hpp"
 #include "actors/runtime/jobs.hpp"
 #include "base/uuid.hpp"
 #include "storage/apply/account.hpp"
 #include "storage/apply/records.hpp"
+#include "storage/apply/write_overlay.hpp"
 #include "storage/index/spare_cores.hpp"
 #include "storage/schema/collection_schema.hpp"
 #include "storage/segment/segment.hpp"

@@ -2,6 +2,7 @@
 
 #include "actors/runtime/jobs.hpp"
 #include "base/log.hpp"
+#include "storage/apply/write_overlay.hpp"
 #include "storage/log/operation.hpp"
 
 namespace waggle {

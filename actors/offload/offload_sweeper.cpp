@@ -4,6 +4,7 @@
 
 #include "storage/apply/account.hpp"
 #include "storage/apply/offloaded_share.hpp"
+#include "storage/apply/write_overlay.hpp"
 
 namespace waggle {
 namespace {

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/data/collection_reader.hpp"
 #include "actors/operations/context.hpp"
 #include "actors/operations/text_chunks.hpp"
 #include "actors/operations/text_write.hpp"

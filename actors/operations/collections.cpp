@@ -2,16 +2,19 @@
 
 #include <algorithm>
 
+#include "actors/data/collection_reader.hpp"
 #include "actors/operations/archived_snapshots.hpp"
 #include "actors/operations/shard_questions.hpp"
 #include "actors/operations/vector_source.hpp"
 #include "actors/operations/write_support.hpp"
 #include "actors/protocol/write_command.hpp"
 #include "base/uuid.hpp"
+#include "storage/apply/write_outcome.hpp"
 #include "storage/index/encoding.hpp"
 #include "storage/json/collection_request.hpp"
 #include "storage/json/schema_request.hpp"
 #include "storage/schema/notes_document.hpp"
+#include "storage/segment/segment_format.hpp"
 
 namespace waggle::ops {
 namespace {

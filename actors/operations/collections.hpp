@@ -4,8 +4,9 @@
 
 #include "actors/operations/context.hpp"
 #include "actors/operations/query.hpp"
+#include "storage/apply/collection_record.hpp"
 #include "storage/embedding_roles.hpp"
-#include "storage/log/operation.hpp"
+#include "storage/log/fwd.hpp"
 #include "storage/log/precondition.hpp"
 
 namespace waggle::ops {

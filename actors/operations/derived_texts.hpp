@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "base/error.hpp"
-#include "storage/apply/collection_record.hpp"
+#include "storage/apply/fwd.hpp"
 
 namespace waggle::ops {
 

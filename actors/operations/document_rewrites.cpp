@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "actors/data/collection_reader.hpp"
 #include "actors/operations/conflict_backoff.hpp"
 #include "actors/operations/write_support.hpp"
 #include "actors/protocol/write_command.hpp"

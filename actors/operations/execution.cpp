@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/data/collection_reader.hpp"
 #include "actors/operations/empty_results.hpp"
 #include "actors/operations/hidden_members.hpp"
 #include "actors/operations/lost_vectors.hpp"

@@ -6,6 +6,7 @@
 #include <map>
 
 #include "actors/client/refusal.hpp"
+#include "actors/data/collection_reader.hpp"
 #include "actors/metering/growth_adviser.hpp"
 #include "actors/operations/write_support.hpp"
 #include "actors/protocol/write_command.hpp"

@@ -8,6 +8,7 @@
 
 #include "actors/operations/text_write.hpp"
 #include "actors/operations/write_support.hpp"
+#include "storage/apply/collection_record.hpp"
 #include "storage/schema/collection_schema.hpp"
 #include "storage/text/bm25_vectors.hpp"
 

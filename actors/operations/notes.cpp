@@ -1,4 +1,5 @@
 // The notes of a collection: their stored form, and changes to them.
+#include "actors/data/collection_reader.hpp"
 #include "actors/operations/collections.hpp"
 #include "actors/operations/conflict_backoff.hpp"
 #include "actors/operations/write_support.hpp"

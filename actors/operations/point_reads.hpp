@@ -1,6 +1,10 @@
 #pragma once
 // Points and chunked texts by their exact ids, and pages of them.
+#include "actors/data/collection_reader.hpp"
 #include "actors/operations/context.hpp"
+#include "storage/apply/point_record.hpp"
+#include "storage/apply/tenant_record.hpp"
+#include "storage/payload/filter.hpp"
 
 namespace waggle::ops {
 

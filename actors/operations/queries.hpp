@@ -1,10 +1,12 @@
 #pragma once
 // Reads by the query model (query.hpp): query trees, groups, scroll, count, facets and look-ups. Here a Euclidean score
 // is the distance, and all spellings of a UUID name one point (uuid_ids.hpp).
+#include "actors/data/collection_reader.hpp"
 #include "actors/operations/context.hpp"
 #include "actors/operations/distance_matrix.hpp"
 #include "actors/operations/groups.hpp"
 #include "actors/operations/shard_questions.hpp"
+#include "storage/apply/point_record.hpp"
 #include "storage/shard/facets.hpp"
 
 namespace waggle::ops {

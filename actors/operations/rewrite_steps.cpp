@@ -2,6 +2,8 @@
 
 #include <map>
 
+#include "storage/apply/write_outcome.hpp"
+
 namespace waggle::ops {
 namespace {
 std::size_t memory_of(std::string_view id) {

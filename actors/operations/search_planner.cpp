@@ -1,5 +1,6 @@
 #include "actors/operations/search_planner.hpp"
 
+#include "actors/data/collection_reader.hpp"
 #include "actors/operations/vector_source.hpp"
 #include "actors/operations/write_support.hpp"
 #include "storage/payload/filter_builder.hpp"

@@ -2,6 +2,7 @@
 // Searches of the native API: each opens its collection, makes a plan and executes it (ADR 0105).
 #include <map>
 
+#include "actors/data/collection_reader.hpp"
 #include "actors/operations/context.hpp"
 #include "actors/operations/query_result.hpp"
 #include "actors/operations/search_request.hpp"

@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <cmath>
 
+#include "actors/data/collection_reader.hpp"
 #include "actors/operations/collections.hpp"
 #include "storage/apply/snapshot_task.hpp"
 #include "storage/payload/payload.hpp"
+#include "storage/segment/segment_format.hpp"
 #include "storage/text/embedding.hpp"
 
 namespace waggle::ops {

@@ -1,7 +1,9 @@
 #pragma once
 // Where a collection's vectors come from, so that those of different sources never meet (ADR 0117).
 #include "actors/operations/context.hpp"
+#include "storage/apply/collection_record.hpp"
 #include "storage/schema/collection_schema.hpp"
+#include "storage/types.hpp"
 
 namespace waggle::ops {
 

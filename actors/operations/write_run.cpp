@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/operations/collections.hpp"
+#include "storage/apply/write_outcome.hpp"
 
 namespace waggle::ops {
 namespace {

@@ -1,5 +1,6 @@
 #pragma once
 // One write request on its way into the log. Private to this folder; it lives in the coroutine of `run_write`.
+#include "actors/data/collection_reader.hpp"
 #include "actors/operations/match_queue.hpp"
 #include "actors/operations/text_write.hpp"
 #include "actors/operations/write_request.hpp"

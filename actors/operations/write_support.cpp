@@ -13,6 +13,7 @@
 #include "storage/json/decoder.hpp"
 #include "storage/json/vector_request.hpp"
 #include "storage/schema/collection_schema.hpp"
+#include "storage/segment/segment_format.hpp"
 
 namespace waggle::ops {
 

@@ -3,6 +3,7 @@
 #include <optional>
 
 #include "actors/operations/context.hpp"
+#include "storage/types.hpp"
 
 namespace waggle::ops {
 

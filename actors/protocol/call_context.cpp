@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/clock.hpp"
+#include "storage/log/collection_config.hpp"
 
 namespace waggle {
 

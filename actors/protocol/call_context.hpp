@@ -12,7 +12,7 @@
 #include "auth/rate_windows.hpp"
 #include "base/names.hpp"
 #include "base/tenant_context.hpp"
-#include "storage/apply/write_outcome.hpp"
+#include "storage/apply/quota_refusal.hpp"
 #include "storage/log/quota_limits.hpp"
 #include "storage/model_usage.hpp"
 #include "storage/segment/segment_reads.hpp"

@@ -10,7 +10,7 @@
 
 #include "actors/runtime/async_event.hpp"
 #include "cluster/control/group_member.hpp"
-#include "storage/apply/tenant_record.hpp"
+#include "storage/apply/usage_counters.hpp"
 
 namespace waggle {
 

@@ -9,17 +9,20 @@
 #include <utility>
 #include <vector>
 
-#include "actors/protocol/group_status.hpp"
 #include "actors/runtime/message.hpp"
 #include "base/error.hpp"
 #include "base/names.hpp"
 #include "base/tenant_context.hpp"
-#include "storage/apply/deltas.hpp"
-#include "storage/kv/kv_store.hpp"
+#include "cluster/control/group_member.hpp"
+#include "storage/apply/fwd.hpp"
+#include "storage/kv/fwd.hpp"
+#include "storage/log/collection_config.hpp"
+#include "storage/log/quota_limits.hpp"
 #include "storage/shard/shard_config.hpp"
 
 namespace waggle {
 
+struct group_news;
 struct write_command;
 
 // → tenant_directory

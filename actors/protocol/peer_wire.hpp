@@ -5,6 +5,7 @@
 #include <string_view>
 #include <vector>
 
+#include "actors/protocol/group_status.hpp"
 #include "actors/protocol/messages.hpp"
 #include "actors/protocol/peer_headers.hpp"
 #include "storage/apply/write_outcome.hpp"

@@ -4,7 +4,6 @@
 #include <filesystem>
 #include <functional>
 
-#include "actors/protocol/account_board.hpp"
 #include "actors/protocol/build_pool.hpp"
 #include "actors/protocol/index_figures.hpp"
 #include "actors/protocol/loaded_shards.hpp"
@@ -17,12 +16,13 @@
 #include "base/memory_budget.hpp"
 #include "storage/apply/deltas.hpp"
 #include "storage/apply/record_change.hpp"
-#include "storage/kv/kv_store.hpp"
+#include "storage/kv/fwd.hpp"
 #include "storage/log/request_retention.hpp"
 #include "storage/types.hpp"
 
 namespace waggle {
 
+class account_board;
 class block_cache;
 class peer_network;
 class recall_sampler;

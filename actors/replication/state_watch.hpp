@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "actors/protocol/messages.hpp"
+#include "storage/kv/fwd.hpp"
 #include "storage/kv/kv_store.hpp"
 
 namespace waggle {

@@ -6,6 +6,7 @@
 #include "storage/apply/change_trim.hpp"
 #include "storage/apply/keyspace.hpp"
 #include "storage/apply/records.hpp"
+#include "storage/kv/kv_store.hpp"
 
 namespace waggle {
 namespace {

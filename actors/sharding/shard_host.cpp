@@ -10,6 +10,7 @@
 #include "storage/apply/annex.hpp"
 #include "storage/apply/lost_points.hpp"
 #include "storage/apply/snapshot_task.hpp"
+#include "storage/kv/kv_store.hpp"
 #include "storage/log/entry_codec.hpp"
 #include "storage/shard/scatter.hpp"
 

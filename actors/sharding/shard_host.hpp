@@ -9,6 +9,7 @@
 #include "actors/protocol/services.hpp"
 #include "actors/sharding/shard_wire.hpp"
 #include "base/clock.hpp"
+#include "storage/shard/shard_view.hpp"
 
 namespace waggle {
 

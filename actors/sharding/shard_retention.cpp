@@ -1,6 +1,7 @@
 #include "actors/sharding/shard_retention.hpp"
 
 #include "storage/apply/shard_history.hpp"
+#include "storage/apply/write_overlay.hpp"
 #include "storage/log/operation.hpp"
 
 namespace waggle {

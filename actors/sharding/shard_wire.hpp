@@ -6,6 +6,7 @@
 
 #include "actors/protocol/write_concern.hpp"
 #include "storage/apply/spread.hpp"
+#include "storage/apply/write_outcome.hpp"
 #include "storage/shard_line.hpp"
 
 namespace waggle {

@@ -1,8 +1,10 @@
 #include "actors/sharding/spread_collections.hpp"
 
+#include "actors/data/collection_reader.hpp"
 #include "base/log.hpp"
 #include "storage/apply/account.hpp"
 #include "storage/apply/history.hpp"
+#include "storage/apply/write_overlay.hpp"
 
 namespace waggle {
 namespace {

@@ -12,6 +12,7 @@
 #include "storage/apply/embedding_usage.hpp"
 #include "storage/apply/records.hpp"
 #include "storage/apply/snapshot_task.hpp"
+#include "storage/kv/kv_store.hpp"
 #include "storage/log/entry_codec.hpp"
 
 namespace waggle {

@@ -1,10 +1,12 @@
 #include "actors/sharding/spreader.hpp"
 
 #include "actors/client/refusal.hpp"
+#include "actors/data/collection_reader.hpp"
 #include "actors/data/write_split.hpp"
 #include "actors/sharding/spreader_copy.hpp"
 #include "storage/apply/records.hpp"
 #include "storage/apply/write_overlay.hpp"
+#include "storage/kv/kv_store.hpp"
 
 namespace waggle {
 namespace {

@@ -6,7 +6,9 @@
 #include <mutex>
 
 #include "actors/runtime/async_event.hpp"
+#include "base/ids.hpp"
 #include "storage/apply/collection_record.hpp"
+#include "storage/apply/fwd.hpp"
 
 namespace waggle {
 

@@ -14,6 +14,7 @@
 #include "storage/apply/annex.hpp"
 #include "storage/apply/lost_points.hpp"
 #include "storage/json/record_reader.hpp"
+#include "storage/kv/kv_store.hpp"
 
 namespace waggle {
 namespace {

@@ -10,6 +10,7 @@
 #include "storage/apply/account.hpp"
 #include "storage/apply/snapshot_task.hpp"
 #include "storage/chunk_stage.hpp"
+#include "storage/kv/kv_store.hpp"
 
 namespace waggle {
 namespace {

@@ -5,6 +5,7 @@
 #include "actors/runtime/jobs.hpp"
 #include "base/log.hpp"
 #include "storage/apply/account.hpp"
+#include "storage/apply/tenant_record.hpp"
 #include "storage/log/operation.hpp"
 
 namespace waggle {

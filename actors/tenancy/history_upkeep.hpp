@@ -9,6 +9,7 @@
 #include "actors/protocol/services.hpp"
 #include "actors/runtime/task_group.hpp"
 #include "storage/apply/history.hpp"
+#include "storage/kv/kv_store.hpp"
 
 namespace waggle {
 

@@ -10,9 +10,11 @@
 #include <set>
 
 #include "actors/data/collection_reader.hpp"
+#include "actors/data/view_cell.hpp"
 #include "actors/graph/tenant_graph.hpp"
 #include "actors/runtime/spare_memory.hpp"
 #include "base/system_memory.hpp"
+#include "storage/kv/kv_store.hpp"
 
 namespace waggle {
 

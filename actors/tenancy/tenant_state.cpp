@@ -9,6 +9,7 @@
 #include <set>
 
 #include "actors/data/collection_state.hpp"
+#include "actors/data/view_cell.hpp"
 #include "actors/graph/tenant_graph.hpp"
 #include "actors/protocol/collection_deletion.hpp"
 #include "actors/protocol/collection_files.hpp"
@@ -18,6 +19,8 @@
 #include "storage/apply/account.hpp"
 #include "storage/apply/keyspace.hpp"
 #include "storage/apply/records.hpp"
+#include "storage/apply/write_overlay.hpp"
+#include "storage/kv/kv_store.hpp"
 #include "storage/log/entry_codec.hpp"
 #include "storage/schema/notes_document.hpp"
 

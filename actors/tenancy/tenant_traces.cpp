@@ -10,6 +10,7 @@
 #include "storage/apply/keyspace.hpp"
 #include "storage/apply/residence.hpp"
 #include "storage/kv/directory.hpp"
+#include "storage/kv/kv_store.hpp"
 #include "storage/kv/tenant_route.hpp"
 #include "storage/kv/write_journal.hpp"
 #include "storage/seal/guard.hpp"

@@ -10,6 +10,7 @@
 #include "actors/client/tenant_grants.hpp"
 #include "actors/data/shared_vectors.hpp"
 #include "actors/protocol/services.hpp"
+#include "storage/kv/kv_store.hpp"
 
 namespace waggle {
 

@@ -5,6 +5,7 @@
 #include "base/crypto.hpp"
 #include "storage/apply/keyspace.hpp"
 #include "storage/apply/records.hpp"
+#include "storage/kv/kv_store.hpp"
 
 namespace waggle {
 namespace {

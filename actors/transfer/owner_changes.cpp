@@ -10,6 +10,7 @@
 #include "actors/transfer/source_removal.hpp"
 #include "storage/apply/account.hpp"
 #include "storage/apply/preconditions.hpp"
+#include "storage/apply/write_overlay.hpp"
 #include "storage/log/operation.hpp"
 
 namespace waggle {

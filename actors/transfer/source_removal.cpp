@@ -3,6 +3,7 @@
 #include "actors/client/snapshot_archive.hpp"
 #include "actors/runtime/jobs.hpp"
 #include "storage/apply/preconditions.hpp"
+#include "storage/apply/write_overlay.hpp"
 #include "storage/log/operation.hpp"
 
 namespace waggle {

@@ -12,6 +12,7 @@
 #include "base/text_out.hpp"
 #include "base/uuid.hpp"
 #include "storage/apply/account.hpp"
+#include "storage/apply/write_overlay.hpp"
 #include "storage/log/operation.hpp"
 
 namespace waggle {

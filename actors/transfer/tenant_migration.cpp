@@ -10,6 +10,7 @@
 #include "base/log.hpp"
 #include "base/uuid.hpp"
 #include "storage/apply/account.hpp"
+#include "storage/apply/write_overlay.hpp"
 #include "storage/log/operation.hpp"
 
 namespace waggle {

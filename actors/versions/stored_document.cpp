@@ -7,6 +7,7 @@
 #include "base/limits.hpp"
 #include "storage/apply/lost_points.hpp"
 #include "storage/apply/staged_chunks.hpp"
+#include "storage/kv/kv_store.hpp"
 
 namespace waggle::documents {
 namespace {

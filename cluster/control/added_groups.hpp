@@ -1,7 +1,7 @@
 #pragma once
 // Replication groups that were added to a running cluster: one immutable record each in group 0 (ADR 0072). Any thread.
 #include "cluster/control/cluster_view.hpp"
-#include "storage/kv/kv_store.hpp"
+#include "storage/kv/fwd.hpp"
 
 namespace waggle {
 

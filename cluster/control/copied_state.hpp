@@ -7,7 +7,7 @@
 #include "base/error.hpp"
 #include "base/ids.hpp"
 #include "storage/apply/annex.hpp"
-#include "storage/kv/kv_store.hpp"
+#include "storage/kv/fwd.hpp"
 
 namespace waggle {
 

@@ -9,6 +9,7 @@
 #include "storage/apply/keyspace.hpp"
 #include "storage/apply/layout.hpp"
 #include "storage/apply/records.hpp"
+#include "storage/kv/kv_store.hpp"
 
 namespace waggle {
 namespace {

@@ -3,9 +3,10 @@
 #include <compare>
 #include <string>
 
+#include "base/error.hpp"
 #include "base/ids.hpp"
 #include "cluster/raft/types.hpp"
-#include "storage/kv/kv_store.hpp"
+#include "storage/kv/fwd.hpp"
 
 namespace waggle {
 

@@ -3,6 +3,7 @@
 #include <cmath>
 
 #include "base/clock.hpp"
+#include "storage/apply/tenant_record.hpp"
 
 namespace waggle::rest {
 namespace {

@@ -6,7 +6,7 @@
 #include "actors/metering/tenant_limits.hpp"
 #include "base/text_out.hpp"
 #include "net/rest/quota_sections.hpp"
-#include "storage/apply/tenant_record.hpp"
+#include "storage/apply/fwd.hpp"
 
 namespace waggle::rest {
 

@@ -6,6 +6,7 @@
 #include "net/graphql_front/field_arguments.hpp"
 #include "net/graphql_front/routes.hpp"
 #include "net/rest/operation_call.hpp"
+#include "storage/point_vectors.hpp"
 
 namespace waggle::rest {
 

@@ -3,6 +3,7 @@
 #include "net/qdrant/envelope.hpp"
 #include "net/rest/front_metrics.hpp"
 #include "net/rest/route_caller.hpp"
+#include "storage/log/operation.hpp"
 
 namespace waggle::qdrant {
 namespace {

@@ -6,6 +6,7 @@
 #include "base/clock.hpp"
 #include "net/qdrant/envelope.hpp"
 #include "net/rest/operation_call.hpp"
+#include "storage/apply/write_outcome.hpp"
 
 namespace waggle::qdrant {
 namespace {

@@ -4,6 +4,7 @@
 #include "net/qdrant/index_params.hpp"
 #include "net/qdrant/members.hpp"
 #include "storage/json/schema_request.hpp"
+#include "storage/segment/segment_format.hpp"
 
 namespace waggle::qdrant {
 namespace {

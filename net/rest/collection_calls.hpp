@@ -3,6 +3,8 @@
 // members that their JSON has in common. The handler's executor.
 #include <span>
 
+#include "actors/data/collection_reader.hpp"
+#include "actors/data/collection_summary.hpp"
 #include "base/text_out.hpp"
 #include "net/rest/handler.hpp"
 

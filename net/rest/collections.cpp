@@ -9,6 +9,7 @@
 #include "net/rest/shapes.hpp"
 #include "storage/index/encoding.hpp"
 #include "storage/json/collection_request.hpp"
+#include "storage/log/operation.hpp"
 #include "storage/schema/collection_schema.hpp"
 #include "storage/schema/on_disk_setting.hpp"
 #include "storage/text/analysis_settings.hpp"

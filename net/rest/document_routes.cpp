@@ -14,6 +14,7 @@
 #include "net/rest/data_request.hpp"
 #include "net/rest/document_puts.hpp"
 #include "net/rest/item_report.hpp"
+#include "storage/segment/segment_format.hpp"
 
 namespace waggle::rest {
 namespace {

@@ -1,5 +1,6 @@
 #pragma once
 // A page of a collection's points by id, for every protocol (vector_pages.cpp). The handler's executor.
+#include "actors/data/collection_reader.hpp"
 #include "net/rest/handler.hpp"
 #include "storage/payload/filter.hpp"
 

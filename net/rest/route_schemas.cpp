@@ -7,6 +7,7 @@
 #include "net/rest/graph_schemas.hpp"
 #include "net/rest/main_schemas.hpp"
 #include "net/rest/usage_schemas.hpp"
+#include "storage/text/analysis.hpp"
 
 namespace waggle::rest {
 namespace {

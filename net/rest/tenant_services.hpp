@@ -7,8 +7,11 @@
 #include "actors/metering/slow_searches.hpp"
 #include "actors/metering/tenant_metrics.hpp"
 #include "actors/metering/usage_meter.hpp"
-#include "actors/protocol/account_board.hpp"
 #include "actors/tenancy/standing_book.hpp"
+
+namespace waggle {
+class account_board;
+}
 
 namespace waggle::rest {
 

@@ -4,6 +4,9 @@
 
 #include "storage/apply/annex.hpp"
 #include "storage/apply/records.hpp"
+#include "storage/apply/tenant_record.hpp"
+#include "storage/apply/write_overlay.hpp"
+#include "storage/kv/kv_store.hpp"
 #include "storage/kv/tenant_route.hpp"
 
 namespace waggle {

@@ -8,6 +8,7 @@
 #include "storage/apply/snapshot_task.hpp"
 #include "storage/apply/tier_record.hpp"
 #include "storage/kv/held_snapshots.hpp"
+#include "storage/kv/kv_store.hpp"
 #include "storage/kv/lost_vector_marks.hpp"
 #include "storage/kv/offload_source.hpp"
 

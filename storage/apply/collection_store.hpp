@@ -8,7 +8,9 @@
 #include <vector>
 
 #include "storage/apply/collection_record.hpp"
-#include "storage/kv/kv_store.hpp"
+#include "storage/apply/fwd.hpp"
+#include "storage/kv/fwd.hpp"
+#include "storage/kv/kv_batch.hpp"
 #include "storage/shard_line.hpp"
 
 namespace waggle {
@@ -33,7 +35,7 @@ class collection_store {
   result<value> get(const std::string& key) const;
   result<std::vector<value>> get(std::span<const std::string> keys) const;
   /// Of one shard. `bytes`: about how much `visit` will want, if that is known.
-  result<void> scan(kv_family family, const std::string& begin, const std::string& end, kv_store::visitor visit, std::size_t bytes = 0) const;
+  result<void> scan(kv_family family, const std::string& begin, const std::string& end, kv_visitor visit, std::size_t bytes = 0) const;
 
   /// The other end of the line: for the shard that is `collection` of `annex`, and nothing beside it. BAD_REQUEST.
   static result<std::string> answer(const kv_store& kv, const kv_snapshot* at, const tenant_id& annex, collection_id collection, std::string_view question);

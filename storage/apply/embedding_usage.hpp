@@ -3,6 +3,8 @@
 #include <cstddef>
 #include <vector>
 
+#include "base/error.hpp"
+#include "storage/apply/fwd.hpp"
 #include "storage/apply/write_outcome.hpp"
 #include "storage/model_usage.hpp"
 

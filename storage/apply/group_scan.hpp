@@ -3,8 +3,10 @@
 #include <array>
 #include <functional>
 
+#include "base/error.hpp"
 #include "storage/apply/annex.hpp"
-#include "storage/kv/kv_store.hpp"
+#include "storage/kv/fwd.hpp"
+#include "storage/kv/kv_batch.hpp"
 
 namespace waggle {
 
@@ -12,7 +14,7 @@ namespace waggle {
 /// files a shard has. For a copy: with tenants that the group has released, and may get back. A record with lost vectors comes as a
 /// quarantined one.
 result<void> scan_group(const kv_store& kv, const kv_snapshot* at, kv_family family, std::string_view after, group_id group,
-                        group_hash groups, kv_store::visitor visit);
+                        group_hash groups, kv_visitor visit);
 
 using state_digest = std::array<std::uint8_t, 32>;
 /// Replicas have the same one after the same entry. SHUTTING_DOWN: it was given up.

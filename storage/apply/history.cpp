@@ -8,6 +8,8 @@
 #include "storage/apply/records.hpp"
 #include "storage/apply/stored_point.hpp"
 #include "storage/apply/annex.hpp"
+#include "storage/apply/write_overlay.hpp"
+#include "storage/kv/kv_store.hpp"
 #include "storage/log/operation.hpp"
 
 namespace waggle {

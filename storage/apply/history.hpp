@@ -8,9 +8,8 @@
 //
 // So a shard at position T has the points whose version is at most the one that it had at T (the next Q behind T says it): those that are still
 // there, and those in O that lasted longer. Nothing is replayed. Owned by the state machine's transaction; one thread.
-#include "storage/apply/collection_record.hpp"
+#include "storage/apply/fwd.hpp"
 #include "storage/apply/keyspace.hpp"
-#include "storage/apply/write_overlay.hpp"
 #include "storage/log/fwd.hpp"
 
 namespace waggle {

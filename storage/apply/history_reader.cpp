@@ -7,6 +7,8 @@
 
 #include "storage/apply/account.hpp"
 #include "storage/apply/records.hpp"
+#include "storage/apply/write_overlay.hpp"
+#include "storage/kv/kv_store.hpp"
 
 namespace waggle {
 namespace {

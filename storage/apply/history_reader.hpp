@@ -3,7 +3,9 @@
 #include <optional>
 #include <vector>
 
+#include "storage/apply/collection_record.hpp"
 #include "storage/apply/history.hpp"
+#include "storage/kv/fwd.hpp"
 
 namespace waggle {
 

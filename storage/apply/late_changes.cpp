@@ -5,6 +5,9 @@
 #include <string>
 #include <utility>
 
+#include "storage/apply/write_overlay.hpp"
+#include "storage/kv/kv_store.hpp"
+
 namespace waggle {
 namespace {
 /// Concurrent writes, and leaders whose clocks are synchronized, disagree by less.

@@ -1,7 +1,9 @@
 #pragma once
 // How tenants lie on the disk: together in the shared database, or apart, each in its own. A store is one or the other; what
 // it is stands in its shared database (absent: together), so that no node reads it in the wrong way. Blocking.
-#include "storage/kv/kv_store.hpp"
+#include "base/error.hpp"
+#include "base/ids.hpp"
+#include "storage/kv/fwd.hpp"
 
 namespace waggle {
 

@@ -7,6 +7,7 @@
 #include "storage/apply/account.hpp"
 #include "storage/apply/group_keys.hpp"
 #include "storage/apply/layout_mark.hpp"
+#include "storage/apply/write_overlay.hpp"
 #include "storage/kv/directory.hpp"
 #include "storage/kv/lost_record_transfer.hpp"
 #include "storage/kv/quarantined_records.hpp"

@@ -1,6 +1,8 @@
 #pragma once
 // The mark of a store's layout, and of a conversion that is not finished. Private to storage/apply.
-#include "storage/kv/kv_store.hpp"
+#include "base/error.hpp"
+#include "storage/kv/fwd.hpp"
+#include "storage/kv/kv_batch.hpp"
 
 namespace waggle {
 

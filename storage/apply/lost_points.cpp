@@ -9,6 +9,9 @@
 #include "storage/apply/home_group.hpp"
 #include "storage/apply/keyspace.hpp"
 #include "storage/apply/records.hpp"
+#include "storage/apply/tenant_record.hpp"
+#include "storage/apply/write_overlay.hpp"
+#include "storage/kv/kv_store.hpp"
 #include "storage/kv/lost_vector_marks.hpp"
 
 namespace waggle {

@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include "storage/apply/write_overlay.hpp"
+#include "storage/kv/kv_store.hpp"
+
 namespace waggle {
 
 result<encoded_points> read_nearby_points(const write_overlay& store, const tenant_keyspace& keys,

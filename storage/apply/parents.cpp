@@ -5,6 +5,7 @@
 #include <limits>
 
 #include "storage/apply/annex.hpp"
+#include "storage/apply/write_overlay.hpp"
 #include "storage/stable_hash.hpp"
 
 namespace waggle {

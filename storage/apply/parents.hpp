@@ -6,8 +6,9 @@
 #include <vector>
 
 #include "base/codec.hpp"
+#include "storage/apply/fwd.hpp"
 #include "storage/apply/keyspace.hpp"
-#include "storage/apply/write_overlay.hpp"
+#include "storage/kv/kv_store.hpp"
 
 namespace waggle {
 

@@ -4,8 +4,8 @@
 #include <string>
 
 #include "storage/apply/collection_record.hpp"
+#include "storage/apply/fwd.hpp"
 #include "storage/apply/keyspace.hpp"
-#include "storage/apply/write_overlay.hpp"
 #include "storage/log/precondition.hpp"
 
 namespace waggle {

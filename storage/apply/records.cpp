@@ -6,6 +6,7 @@
 #include "storage/apply/bucket_object_codec.hpp"
 #include "storage/apply/record_fields.hpp"
 #include "storage/apply/release_0_3.hpp"
+#include "storage/apply/tenant_record.hpp"
 #include "storage/log/entry_codec.hpp"
 #include "storage/vector_codec.hpp"
 

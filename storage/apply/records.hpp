@@ -11,9 +11,9 @@
 
 #include "base/error.hpp"
 #include "storage/apply/collection_record.hpp"
+#include "storage/apply/fwd.hpp"
 #include "storage/apply/point_record.hpp"
 #include "storage/apply/reported_collection.hpp"
-#include "storage/apply/tenant_record.hpp"
 #include "storage/apply/write_outcome.hpp"
 #include "storage/types.hpp"
 

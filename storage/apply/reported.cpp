@@ -4,6 +4,8 @@
 
 #include "storage/apply/account.hpp"
 #include "storage/apply/records.hpp"
+#include "storage/apply/write_overlay.hpp"
+#include "storage/kv/kv_store.hpp"
 #include "storage/kv/tenant_route.hpp"
 
 namespace waggle {

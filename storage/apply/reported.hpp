@@ -9,10 +9,11 @@
 #include <string>
 
 #include "storage/apply/collection_record.hpp"
+#include "storage/apply/fwd.hpp"
 #include "storage/apply/keyspace.hpp"
 #include "storage/apply/reported_collection.hpp"
 #include "storage/apply/tenant_record.hpp"
-#include "storage/apply/write_overlay.hpp"
+#include "storage/kv/fwd.hpp"
 
 namespace waggle {
 

@@ -5,6 +5,7 @@
 #include "base/codec.hpp"
 #include "base/limits.hpp"
 #include "storage/apply/group_keys.hpp"
+#include "storage/apply/write_overlay.hpp"
 
 namespace waggle {
 namespace {

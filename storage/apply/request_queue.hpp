@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "storage/apply/write_overlay.hpp"
+#include "storage/apply/fwd.hpp"
 #include "storage/log/operation.hpp"
 
 namespace waggle {

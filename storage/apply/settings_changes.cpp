@@ -1,5 +1,7 @@
 #include "storage/apply/settings_changes.hpp"
 
+#include "storage/apply/collection_record.hpp"
+
 namespace waggle {
 
 change_vectors_op vector_declarations(const vector_schema& copy, const vector_schema& source) {

@@ -2,7 +2,7 @@
 // The operations that give the copy of a collection its source's settings. Pure; any thread.
 #include <vector>
 
-#include "storage/apply/collection_record.hpp"
+#include "storage/apply/fwd.hpp"
 #include "storage/log/operation.hpp"
 
 namespace waggle {

@@ -4,6 +4,8 @@
 #include <limits>
 
 #include "storage/apply/records.hpp"
+#include "storage/apply/write_overlay.hpp"
+#include "storage/kv/kv_store.hpp"
 
 namespace waggle {
 namespace {

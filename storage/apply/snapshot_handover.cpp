@@ -3,6 +3,8 @@
 #include "base/checksum.hpp"
 #include "base/codec.hpp"
 #include "storage/apply/records.hpp"
+#include "storage/apply/write_overlay.hpp"
+#include "storage/kv/kv_store.hpp"
 
 namespace waggle {
 

@@ -4,8 +4,8 @@
 #include <vector>
 
 #include "storage/apply/collection_record.hpp"
+#include "storage/apply/fwd.hpp"
 #include "storage/apply/keyspace.hpp"
-#include "storage/apply/write_overlay.hpp"
 
 namespace waggle {
 

@@ -7,7 +7,9 @@
 #include "storage/apply/home_group.hpp"
 #include "storage/apply/keyspace.hpp"
 #include "storage/apply/write_overlay.hpp"
+#include "storage/kv/kv_store.hpp"
 #include "storage/log/entry_codec.hpp"
+#include "storage/log/operation.hpp"
 #include "storage/vector_codec.hpp"
 
 namespace waggle {

@@ -3,6 +3,7 @@
 #include <limits>
 
 #include "storage/apply/records.hpp"
+#include "storage/kv/kv_store.hpp"
 
 namespace waggle {
 

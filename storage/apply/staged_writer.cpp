@@ -11,6 +11,7 @@
 #include "storage/apply/snapshot_task.hpp"
 #include "storage/apply/state_machine.hpp"
 #include "storage/log/entry_codec.hpp"
+#include "storage/log/operation.hpp"
 
 namespace waggle {
 namespace {

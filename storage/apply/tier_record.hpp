@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "storage/apply/bucket_object.hpp"
+#include "storage/apply/fwd.hpp"
 #include "storage/apply/keyspace.hpp"
-#include "storage/apply/write_overlay.hpp"
 
 namespace waggle {
 

@@ -7,6 +7,7 @@
 #include "storage/apply/records.hpp"
 #include "storage/apply/shard_writer.hpp"
 #include "storage/apply/state_machine.hpp"
+#include "storage/apply/write_overlay.hpp"
 #include "storage/log/operation.hpp"
 
 namespace waggle {

@@ -1,5 +1,6 @@
 #include "storage/apply/vector_rules.hpp"
 
+#include "storage/log/operation.hpp"
 #include "storage/vector_codec.hpp"
 
 namespace waggle {

@@ -1,6 +1,10 @@
 #pragma once
 // How apply fits a point's vectors to its collection (ADR 0076). Pure and deterministic; any thread.
-#include "storage/log/operation.hpp"
+#include "base/error.hpp"
+#include "storage/log/collection_config.hpp"
+#include "storage/log/fwd.hpp"
+#include "storage/types.hpp"
+#include "storage/vector_space.hpp"
 
 namespace waggle {
 

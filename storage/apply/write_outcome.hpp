@@ -8,6 +8,7 @@
 #include "base/error.hpp"
 #include "base/ids.hpp"
 #include "storage/apply/collection_record.hpp"
+#include "storage/apply/quota_refusal.hpp"
 
 namespace waggle {
 
@@ -16,28 +17,6 @@ struct item_outcome {
   ec code = ec::ok;
   seq_no seq;  ///< the version it has now
   bool created = false;
-};
-enum class quota_type : std::uint8_t {
-  collection_count,
-  vector_count,
-  storage,
-  requests_per_month,
-  node_count,
-  relationship_count,
-  graph_storage
-};
-/// Why a tenant may not have more.
-struct quota_refusal {
-  quota_type type = quota_type::storage;
-  std::uint64_t limit = 0;
-  std::uint64_t used = 0;
-  std::uint64_t requested = 0;  ///< growth
-  std::uint64_t bytes_limit = 0;
-  std::uint64_t bytes_used = 0;
-  std::uint64_t bytes_requested = 0;
-  std::int64_t resets_at_ms = 0;     ///< 0: not by itself
-  bool entitlement_expired = false;  ///< HiveHub's word is too old
-  bool leased = false;               ///< there is room, but it is promised to shards, which can give it back
 };
 
 /// What a log entry did. The same request id gets the same outcome again, from the dedup window.

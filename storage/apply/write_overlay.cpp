@@ -1,5 +1,6 @@
 #include "storage/apply/write_overlay.hpp"
 
+#include "storage/kv/kv_store.hpp"
 #include "storage/kv/tenant_route.hpp"
 #include "storage/kv/value_reference.hpp"
 
@@ -76,6 +77,8 @@ void write_overlay::write_to(To to) const {
         to(family, key).erase(family, key);
     }
 }
+
+bool write_overlay::tenants_apart() const { return kv_.has_tenant_databases(); }
 
 kv_batch write_overlay::batch() const {
   kv_batch out;

@@ -11,7 +11,9 @@
 #include <vector>
 
 #include "base/error.hpp"
-#include "storage/kv/kv_store.hpp"
+#include "base/ids.hpp"
+#include "storage/kv/fwd.hpp"
+#include "storage/kv/kv_batch.hpp"
 
 namespace waggle {
 
@@ -29,7 +31,7 @@ class write_overlay {
                     const std::function<void(std::string_view key, std::string_view value)>& visit) const;
 
   /// The same until `visit` returns false. For bulk work: it does not fill the block cache.
-  result<void> scan_while(kv_family family, const std::string& begin, const std::string& end, kv_store::visitor visit) const {
+  result<void> scan_while(kv_family family, const std::string& begin, const std::string& end, kv_visitor visit) const {
     return merged_scan(family, begin, end, visit, false);
   }
 
@@ -47,13 +49,13 @@ class write_overlay {
   };
   parts by_database() const;
   std::size_t changed_keys() const { return points_.size() + meta_.size(); }
-  bool tenants_apart() const { return kv_.has_tenant_databases(); }
+  bool tenants_apart() const;
 
  private:
   using changes = std::map<std::string, std::optional<std::string>, std::less<>>;
   changes& of(kv_family family) { return family == kv_family::points ? points_ : meta_; }
   const changes& of(kv_family family) const { return family == kv_family::points ? points_ : meta_; }
-  result<void> merged_scan(kv_family family, const std::string& begin, const std::string& end, kv_store::visitor visit, bool cached) const;
+  result<void> merged_scan(kv_family family, const std::string& begin, const std::string& end, kv_visitor visit, bool cached) const;
   bool range_erased(kv_family family, std::string_view key) const;
 
   void change(kv_family family, std::string key, std::optional<std::string> value);

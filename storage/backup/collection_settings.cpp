@@ -1,6 +1,7 @@
 #include "storage/backup/collection_settings.hpp"
 
 #include "base/names.hpp"
+#include "storage/apply/collection_record.hpp"
 #include "storage/json/collection_request.hpp"
 #include "storage/json/decoder.hpp"
 #include "storage/json/schema_request.hpp"

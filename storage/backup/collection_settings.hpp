@@ -6,7 +6,8 @@
 #include "base/json.hpp"
 #include "base/text_out.hpp"
 #include "config/collection_defaults.hpp"
-#include "storage/apply/collection_record.hpp"
+#include "storage/apply/fwd.hpp"
+#include "storage/log/collection_config.hpp"
 
 namespace waggle {
 

@@ -6,6 +6,7 @@
 #include "storage/apply/keyspace.hpp"
 #include "storage/apply/records.hpp"
 #include "storage/chunk_stage.hpp"
+#include "storage/kv/kv_store.hpp"
 
 namespace waggle {
 namespace {

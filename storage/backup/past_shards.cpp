@@ -1,5 +1,6 @@
 // Connects a view of the past to the shards that its distributed collections had then (ADR 0092).
 #include "storage/apply/shard_history.hpp"
+#include "storage/apply/write_overlay.hpp"
 #include "storage/backup/tenant_view.hpp"
 
 namespace waggle {

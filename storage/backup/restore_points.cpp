@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "storage/apply/late_changes.hpp"
+#include "storage/apply/write_overlay.hpp"
+#include "storage/kv/kv_store.hpp"
 
 namespace waggle {
 namespace {

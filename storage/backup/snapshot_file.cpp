@@ -3,6 +3,7 @@
 #include "storage/apply/records.hpp"
 #include "storage/apply/vector_rules.hpp"
 #include "storage/backup/collection_settings.hpp"
+#include "storage/kv/kv_store.hpp"
 #include "storage/schema/collection_schema.hpp"
 #include "storage/schema/notes_document.hpp"
 

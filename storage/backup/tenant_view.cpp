@@ -10,6 +10,7 @@
 #include "storage/apply/records.hpp"
 #include "storage/apply/snapshot_task.hpp"
 #include "storage/chunk_stage.hpp"
+#include "storage/kv/kv_store.hpp"
 #include "storage/kv/lost_vector_marks.hpp"
 #include "storage/kv/offload_source.hpp"
 

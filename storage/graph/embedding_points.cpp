@@ -9,6 +9,7 @@
 #include "graph_query/error.hpp"
 #include "storage/apply/records.hpp"
 #include "storage/graph/property_codec.hpp"
+#include "storage/kv/kv_store.hpp"
 #include "storage/log/collection_config.hpp"
 
 namespace waggle {

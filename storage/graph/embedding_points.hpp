@@ -10,7 +10,7 @@
 #include "graph_query/store/embedding.hpp"
 #include "storage/apply/keyspace.hpp"
 #include "storage/graph/entity_codec.hpp"
-#include "storage/kv/kv_store.hpp"
+#include "storage/kv/fwd.hpp"
 #include "storage/types.hpp"
 
 namespace waggle {

@@ -12,6 +12,7 @@
 #include "storage/apply/snapshot_task.hpp"
 #include "storage/graph/analyzers.hpp"
 #include "storage/graph/embedding_points.hpp"
+#include "storage/kv/kv_store.hpp"
 #include "storage/kv/lost_vector_marks.hpp"
 
 namespace waggle {

@@ -3,6 +3,7 @@
 // Losing their vectors degrades no node (ADR 0090). Blocking; any thread.
 #include <string>
 
+#include "storage/kv/fwd.hpp"
 #include "storage/kv/kv_store.hpp"
 #include "storage/kv/value_reference.hpp"
 

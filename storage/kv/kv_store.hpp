@@ -28,6 +28,7 @@
 #include "base/error.hpp"
 #include "base/function_ref.hpp"
 #include "base/ids.hpp"
+#include "storage/kv/fwd.hpp"
 #include "storage/kv/kv_batch.hpp"
 
 namespace waggle {
@@ -80,7 +81,7 @@ struct kv_garbage {
 
 class kv_store {
  public:
-  using visitor = function_ref<bool(std::string_view key, std::string_view value)>;  ///< false stops the scan
+  using visitor = kv_visitor;
   /// Says the key behind this one at which, or at the next there is, to go on. None stops the walk.
   using walker = function_ref<std::optional<std::string>(std::string_view key, std::string_view value)>;
 

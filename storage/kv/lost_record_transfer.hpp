@@ -5,7 +5,9 @@
 #include <string>
 #include <string_view>
 
-#include "storage/kv/kv_store.hpp"
+#include "base/error.hpp"
+#include "storage/kv/fwd.hpp"
+#include "storage/kv/kv_batch.hpp"
 
 namespace waggle {
 

@@ -5,7 +5,9 @@
 #include <string>
 #include <string_view>
 
-#include "storage/kv/kv_store.hpp"
+#include "base/error.hpp"
+#include "base/ids.hpp"
+#include "storage/kv/fwd.hpp"
 
 namespace waggle {
 
@@ -17,7 +19,7 @@ class offloaded_keys {
   virtual ~offloaded_keys() = default;
   virtual result<std::optional<std::string>> get(std::string_view key) const = 0;
   /// Of one shard and kind.
-  virtual result<void> scan(std::string_view begin, std::string_view end, kv_store::visitor visit) const = 0;
+  virtual result<void> scan(std::string_view begin, std::string_view end, kv_visitor visit) const = 0;
 };
 
 class offload_source {

@@ -10,6 +10,7 @@
 #include "storage/log/entry_version.hpp"
 #include "storage/log/lz4_block.hpp"
 #include "storage/log/offload_codec.hpp"
+#include "storage/log/operation.hpp"
 #include "storage/log/point_codec.hpp"
 #include "storage/log/precondition_codec.hpp"
 #include "storage/log/read_counts_codec.hpp"

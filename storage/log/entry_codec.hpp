@@ -6,7 +6,9 @@
 #include <string_view>
 
 #include "base/error.hpp"
-#include "storage/log/operation.hpp"
+#include "storage/log/collection_config.hpp"
+#include "storage/log/fwd.hpp"
+#include "storage/log/quota_limits.hpp"
 
 namespace waggle {
 

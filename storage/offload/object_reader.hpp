@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "storage/apply/keyspace.hpp"
+#include "storage/kv/kv_store.hpp"
 #include "storage/kv/offload_source.hpp"
 #include "storage/offload/object_index.hpp"
 #include "storage/shard/shard_core.hpp"

@@ -9,6 +9,7 @@
 #include "cluster/raft/message_codec.hpp"
 #include "fuzz.hpp"
 #include "storage/apply/records.hpp"
+#include "storage/apply/tenant_record.hpp"
 
 using namespace waggle;
 using fuzz::require;

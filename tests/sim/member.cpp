@@ -1,3 +1,4 @@
+#include "actors/protocol/account_board.hpp"
 #include "member.hpp"
 
 #include <algorithm>

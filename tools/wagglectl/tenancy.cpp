@@ -9,6 +9,7 @@
 #include "storage/apply/layout_convert.hpp"
 #include "storage/kv/encrypt_database.hpp"
 #include "storage/kv/format_version.hpp"
+#include "storage/kv/kv_store.hpp"
 #include "storage/seal/key_ring.hpp"
 #include "storage/seal/stored_file.hpp"
 #include "tools/wagglectl/decrypt.hpp"

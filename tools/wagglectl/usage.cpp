@@ -5,6 +5,9 @@
 #include "base/text_out.hpp"
 #include "storage/apply/account.hpp"
 #include "storage/apply/layout.hpp"
+#include "storage/apply/tenant_record.hpp"
+#include "storage/apply/write_overlay.hpp"
+#include "storage/kv/kv_store.hpp"
 #include "tools/wagglectl/commands.hpp"
 #include "tools/wagglectl/unlock.hpp"
 

@@ -8,7 +8,9 @@
 #include "storage/apply/account.hpp"
 #include "storage/apply/records.hpp"
 #include "storage/apply/state_machine.hpp"
+#include "storage/apply/write_overlay.hpp"
 #include "storage/log/entry_codec.hpp"
+#include "storage/log/operation.hpp"
 
 namespace apply_test {
 

@@ -9,9 +9,12 @@
 #include <thread>
 
 #include "actors/data/shard_state.hpp"
+#include "actors/data/view_cell.hpp"
+#include "actors/protocol/account_board.hpp"
 #include "actors/replication/group_state.hpp"
 #include "actors/runtime/ask.hpp"
 #include "base/uuid.hpp"
+#include "storage/kv/kv_store.hpp"
 
 using namespace waggle;
 

@@ -10,10 +10,12 @@
 
 #include "actors/data/collection_state.hpp"
 #include "actors/data/write_throttle.hpp"
+#include "actors/protocol/account_board.hpp"
 #include "actors/replication/group_state.hpp"
 #include "actors/runtime/ask.hpp"
 #include "base/uuid.hpp"
 #include "storage/apply/records.hpp"
+#include "storage/kv/kv_store.hpp"
 
 using namespace waggle;
 

@@ -7,6 +7,7 @@
 
 #include "base/limits.hpp"
 #include "storage/log/entry_codec.hpp"
+#include "storage/log/operation.hpp"
 
 using namespace waggle;
 

@@ -7,10 +7,13 @@
 #include <mutex>
 #include <thread>
 
+#include "actors/protocol/account_board.hpp"
 #include "actors/replication/group_state.hpp"
 #include "base/log.hpp"
 #include "base/uuid.hpp"
+#include "storage/kv/kv_store.hpp"
 #include "storage/log/entry_codec.hpp"
+#include "storage/log/operation.hpp"
 
 using namespace waggle;
 

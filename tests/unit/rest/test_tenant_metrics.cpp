@@ -4,6 +4,7 @@
 #include <map>
 
 #include "actors/metering/tenant_metrics.hpp"
+#include "actors/protocol/account_board.hpp"
 
 using namespace waggle;
 using namespace waggle::rest;

@@ -5,7 +5,9 @@
 
 #include "shard_world.hpp"
 #include "storage/apply/records.hpp"
+#include "storage/apply/tenant_record.hpp"
 #include "storage/log/entry_codec.hpp"
+#include "storage/log/operation.hpp"
 #include "storage/text/postings.hpp"
 #include "storage/text/word_lists.hpp"
 

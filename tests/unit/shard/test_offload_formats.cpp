@@ -6,6 +6,7 @@
 #include "paged_world.hpp"
 #include "storage/apply/account.hpp"
 #include "storage/apply/records.hpp"
+#include "storage/apply/tenant_record.hpp"
 #include "storage/apply/tier_record.hpp"
 #include "storage/offload/object_index.hpp"
 #include "storage/segment/byte_source.hpp"

@@ -6,6 +6,7 @@
 #include "shard_world.hpp"
 #include "storage/apply/records.hpp"
 #include "storage/log/entry_codec.hpp"
+#include "storage/log/operation.hpp"
 #include "storage/segment/segment.hpp"
 #include "storage/shard/spill.hpp"
 #include "storage/vector_codec.hpp"

@@ -5,6 +5,8 @@
 
 #include "base/uuid.hpp"
 #include "storage/apply/account.hpp"
+#include "storage/apply/tenant_record.hpp"
+#include "storage/kv/kv_store.hpp"
 #include "tests/unit/wagglectl/scripted_node.hpp"
 
 using namespace waggle;

@@ -17,12 +17,11 @@ namespace waggle::ops {
 namespace {
 
 /// A search counts last, because an interrupted job runs again.
-result<void> deliver(call_context& scope, const query_request& plan, query_result& found, const result_sink& sink) {
+result<void> deliver(call_context& scope, query_result& found, const result_sink& sink) {
   const auto results = found.size(), visited_nodes = found.explain.visited_nodes;
   hide_document_sources(found);
   auto taken = sink(found);
-  // As released: an answer that is too large counts as a search only in the native API.
-  if (taken || plan.dialect == query_dialect::native) scope.saw_results(results, visited_nodes);
+  scope.saw_results(results, visited_nodes);
   return taken;
 }
 
@@ -43,7 +42,7 @@ result<void> find_and_deliver(call_context& scope, const collection_reader& read
   if (found->size() == 0 && plan.dialect == query_dialect::native)
     if (auto searchable = check_texts_exist(views, plan.root, reader.record().schema()->analysis()); !searchable)
       return searchable;
-  return deliver(scope, plan, *found, sink);
+  return deliver(scope, *found, sink);
 }
 
 reply<void> find_in_job(context& c, const collection_reader& reader, const query_request& plan,
@@ -148,7 +147,7 @@ reply<void> batch_execution::execute_shared(std::size_t index, const result_sink
     const auto points = scanned_.find(index);
     if (points == scanned_.end()) return find_and_deliver(c_.scope, reader_, *plans_[index], sink);
     query_result found{points->second};
-    auto taken = deliver(c_.scope, *plans_[index], found, sink);
+    auto taken = deliver(c_.scope, found, sink);
     scanned_.erase(points);
     return taken;
   });

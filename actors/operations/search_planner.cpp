@@ -29,8 +29,7 @@ class search_planner {
     plan.root.threshold = request_.threshold;
     if (!request_.accept.matches_all()) plan.root.accept = request_.accept.for_vector(schema().vector_name());
     if (auto planned = root_step(plan.mode, plan.root); !planned) return planned;
-    // The compatibility routes fuse as deep as their limit, as released.
-    if (request_.needs_model && plan.root.fuses() && plan.candidates == 0) plan.candidates = first_fused_candidates;
+    if (plan.root.fuses() && plan.candidates == 0) plan.candidates = first_fused_candidates;
     return request_.diversity > 0 ? add_diversity(plan) : result<void>();
   }
 

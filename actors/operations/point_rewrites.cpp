@@ -56,13 +56,12 @@ void meter_piece(write_run& run, const rewrite_piece& piece, const pending_rewri
     run.meter_documents(pending.places[piece.sources[row]], row);
 }
 
-void mark_piece_paid(write_run& run, const rewrite_piece& piece, const pending_rewrites& pending,
-                     const write_outcome& done) {
-  if (!run.c.scope.request_key().empty()) return;
-  for (std::size_t row = 0; row < piece.sources.size() && row < done.items.size(); ++row) {
-    const auto place = pending.places[piece.sources[row]];
-    if (done.items[row].code == ec::ok && place < run.document_bytes.size()) run.document_bytes[place] = 0;
-  }
+/// `piece` was planned from `from` on. What its condition has skipped is not billed.
+void waive_skipped(write_run& run, const rewrite_piece& piece, const pending_rewrites& pending, std::size_t from) {
+  for (auto at = from; at < piece.end; ++at)
+    if (const auto place = pending.places[at];
+        place < run.document_bytes.size() && !std::ranges::binary_search(piece.sources, at))
+      run.document_bytes[place] = 0;
 }
 
 rewrite_steps steps_of(write_run& run, const point_rewrite& rewrite) {
@@ -169,7 +168,6 @@ reply<bool> write_piece(write_run& run, const point_rewrite& rewrite, rewrite_st
   const auto done = co_await steps.commit(piece, pending);
   if (!done) co_return done.error();
   if (!*done) co_return false;
-  mark_piece_paid(run, piece, pending, **done);
   if (auto refused = first_refusal(**done); refused && !rewrite.of_payloads) co_return *refused;
   if (auto fine = collect_conflicts(**done, piece, pending, again); !fine) co_return fine.error();
   co_return true;
@@ -214,6 +212,7 @@ reply<void> rewrite_some(write_run& run, std::vector<std::string> ids, const poi
         again.places.resize(again.ids.size());
         break;
       }
+      waive_skipped(run, *next, pending, from);
       const auto settled = co_await write_piece(run, rewrite, steps, *next, pending, again);
       if (!settled) co_return settled.error();
       if (*settled) from = next->end;

@@ -5,7 +5,6 @@
 #include "actors/operations/uuid_ids.hpp"
 #include "actors/operations/vector_source.hpp"
 #include "actors/operations/write_run.hpp"
-#include "storage/apply/embedding_usage.hpp"
 
 namespace waggle::ops {
 namespace {
@@ -66,17 +65,6 @@ bool needs_completion_mark(const write_run& run) {
   return request.target.matching || !request.condition.always();
 }
 
-/// A conditional write pays for all its documents, because they are embedded before the condition is tested.
-reply<void> record_conditional_embeddings(write_run& run) {
-  if (run.request.condition.always()) co_return result<void>();
-  if (run.c.scope.request_key().empty()) {
-    run.c.scope.used_models(embedding_usage(run.document_bytes));  // those that no entry has paid for
-    co_return result<void>();
-  }
-  const std::span<const operation> no_points;
-  co_return co_await run.pay_for_documents(no_points);
-}
-
 reply<void> write_selected(write_run& run) {
   if (const auto done = co_await write_pending_documents(run); !done) co_return done;
   if (!run.request.is<point_deletion>() && !run.request.is<payload_patch>()) co_return co_await edit_payloads(run);
@@ -102,8 +90,6 @@ reply<void> run_change_once(write_run& run) {
     if (*complete) co_return co_await mark_complete(run);  // which refuses another request with the same id
   }
   if (const auto done = co_await run_change(run); !done) co_return done;
-  if (!run.document_bytes.empty())
-    if (const auto recorded = co_await record_conditional_embeddings(run); !recorded) co_return recorded;
   if (!marked) co_return result<void>();
   const bool has_written = run.has_committed();
   const auto done = co_await mark_complete(run);

@@ -47,8 +47,8 @@ class write_run {
   void meter_documents(std::size_t place, std::size_t row) {
     if (place < document_bytes.size()) embeddings.meter(row, document_bytes[place]);
   }
-  /// A conditional write with a request id calls it before each entry. The first call pays for all documents, unless
-  /// the points of `next` exceed the quota.
+  /// A conditional write with a request id calls it before each entry. The first call pays for all documents that are
+  /// not known to be skipped, unless the points of `next` exceed the quota.
   reply<void> pay_for_documents(std::span<const operation> next);
   /// Makes one log entry, after the quota check if it brings points. Step names are stored, so they never change.
   reply<write_outcome> commit(std::vector<operation> ops, entry_kind kind = entry_kind::keyed,

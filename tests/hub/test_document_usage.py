@@ -40,10 +40,10 @@ def test_writes_are_metered_once_for_what_they_embed(world, models):
     first = {"must": [{"has_id": [1]}]}
     writes = [
         ("PUT", "", {"points": [point(1, "bee"), {"id": 9, "vector": {}}, point(2, "wäx", "text-small")]}, (2, 7)),
-        ("PUT", "", {"points": [point(1, "not stored"), point(3, "comb")], "update_mode": "insert_only"}, (4, 21)),
-        ("PUT", "/vectors", {"points": [point(2, "queen")]}, (5, 26)),
-        ("PUT", "/vectors", {"points": [point(2, "not stored"), point(1, "drone")], "update_filter": first}, (7, 41)),
-        ("POST", "/batch", {"operations": [{"upsert": {"points": [point(9, "nectar")]}}]}, (8, 47)),
+        ("PUT", "", {"points": [point(1, "not stored"), point(3, "comb")], "update_mode": "insert_only"}, (3, 11)),
+        ("PUT", "/vectors", {"points": [point(2, "queen")]}, (4, 16)),
+        ("PUT", "/vectors", {"points": [point(2, "not stored"), point(1, "drone")], "update_filter": first}, (5, 21)),
+        ("POST", "/batch", {"operations": [{"upsert": {"points": [point(9, "nectar")]}}]}, (6, 27)),
     ]
     for n, (method, path, body, total) in enumerate(writes, 1):
         for _ in range(2):
@@ -54,12 +54,12 @@ def test_writes_are_metered_once_for_what_they_embed(world, models):
     assert used(world, "birch") == (0, 0)
 
 
-def test_skipped_points_are_metered_without_a_request_id(world):
+def test_skipped_points_are_not_metered_without_a_request_id(world):
     api = Qdrant(world.client("acme"))
     api.upsert((1, embedding("wax")))
-    for total in ((2, 7), (4, 14)):
+    for _ in range(2):
         api.ok("PUT", POINTS, {"points": [point(1, "bee"), point(2, "comb")], "update_mode": "insert_only"})
-        assert used(world) == total
+        assert used(world) == (1, 4)
 
 
 def test_a_retry_of_an_unfinished_conditional_write_is_not_metered(world, models):

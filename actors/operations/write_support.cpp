@@ -157,7 +157,7 @@ std::optional<failure> first_refusal(const write_outcome& outcome) {
   const auto item = std::ranges::find_if(outcome.items, [](const auto& one) { return one.code != ec::ok && one.code != ec::vector_not_found && one.code != ec::precondition_failed; });
   if (item == outcome.items.end()) return std::nullopt;
   auto why = outcome.quota ? refusal_of(*outcome.quota) : failure(item->code);
-  why.message += (why.message.ends_with('.') ? " " : ". ") + outcome.message;
+  why.message += (outcome.quota ? " " : ". ") + outcome.message;
   return why;
 }
 

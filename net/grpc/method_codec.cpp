@@ -32,6 +32,16 @@ result<void> check_service(std::string_view health_request) {
   return failure(ec::entity_not_found, "There is no gRPC service of that name");
 }
 
+boost::asio::awaitable<http_response> serve_forwarded(http_request& request, rest::codec_handler& routes,
+                                                      const qdrant::collection_services& services) {
+  const auto* called = find_method(request.target);
+  if (called == nullptr) co_return error_response(failure(ec::route_not_found), request.correlation_id);
+  request.method = called->verb;
+  request.segments = called->segments;
+  method_codec codec(*called, services);
+  co_return co_await routes.handle_encoded(request, codec);
+}
+
 }  // namespace
 
 result<rest::json_form> method_codec::check(http_request& request, std::size_t json_bytes_max) {
@@ -151,14 +161,9 @@ result<void> method_codec::encode(const http_request& request, http_response& re
   return {};
 }
 
-boost::asio::awaitable<http_response> serve_forwarded(http_request& request, rest::codec_handler& routes,
-                                                      const qdrant::collection_services& services) {
-  const auto* called = find_method(request.target);
-  if (called == nullptr) co_return error_response(failure(ec::route_not_found), request.correlation_id);
-  request.method = called->verb;
-  request.segments = called->segments;
-  method_codec codec(*called, services);
-  co_return co_await routes.handle_encoded(request, codec);
+std::function<boost::asio::awaitable<http_response>(http_request&)> forwarded_calls(
+    rest::codec_handler& routes, const qdrant::collection_services& services) {
+  return [&routes, services](http_request& request) { return serve_forwarded(request, routes, services); };
 }
 
 }  // namespace waggle::grpc

@@ -1,5 +1,6 @@
 """The isolation matrix for gRPC, generated from the method table; and quotas, audit and forwarding."""
 
+import itertools
 import json
 
 import pytest
@@ -221,8 +222,18 @@ def test_a_tenants_key_works_on_each_of_three_nodes(hub, make_node):
             reply = connection.call(UPSERT, request, {"x-waggle-request-id": "once"})
             operations.add(METHODS[UPSERT].response(reply.message).result.operation_id)
     assert len(operations) == 1
-    # A REST client cannot pass for a gRPC client.
+    # Each node bills the messages themselves.
+    rest = world.client("acme")
     for node in cluster.nodes:
-        headers = {"api-key": world.keys["acme"]["key"], "X-Waggle-Protocol": "grpc"}
+        for path in (UPSERT, "/qdrant.Points/Scroll", "/qdrant.Collections/Get"):
+            request, before = example(path, name, vector=lambda n: [n, 2]), rest.get("/hub/usage/statistics")
+            with connect(node, world.keys["acme"]) as connection:
+                reply = connection.call(path, request)
+            after = rest.ok("GET", "/hub/usage/statistics")["stats"]
+            billed = [after[counter] - before.json()["stats"][counter] for counter in ("bytes_in", "bytes_out")]
+            assert (reply.status, billed) == (OK, [len(request), len(reply.message) + len(before.body)]), path
+    # A REST client cannot pass for a gRPC client.
+    for node, protocol in itertools.product(cluster.nodes, ("grpc", "grpc-message")):
+        headers = {"api-key": world.keys["acme"]["key"], "X-Waggle-Protocol": protocol}
         node.client(headers=headers).ok("DELETE", "/qdrant/collections/absent")
     assert "delete_collection" not in {one["function"] for node in cluster.nodes for one in audited(node)}

@@ -1,8 +1,7 @@
-"""A typed request does what its translation does. A call with a request id is always translated."""
+"""A typed request does what its translation does."""
 
 import json
 import math
-import uuid
 
 import pytest
 
@@ -77,8 +76,8 @@ READS = [
 
 
 class Tenant:
-    def __init__(self, world, connection):
-        self.rest, self.connection = world.client("acme"), connection
+    def __init__(self, world, connection, translate):
+        self.rest, self.connection, self.translate = world.client("acme"), connection, translate
         tokens = {"size": 2, "distance": "Cosine", "multivector_config": {"comparator": "max_sim"}}
         config = {"vectors": {"": {"size": 4, "distance": "Cosine"}, "tokens": tokens}, "sparse_vectors": {"words": {}}}
         for name in ("docs", "scratch"):
@@ -94,29 +93,31 @@ class Tenant:
         self.rest.ok("PUT", "/qdrant/collections/docs/points", {"points": [*points, {"id": 50, "vector": {}}]})
 
     def call(self, method, request, translated, **headers):
-        """The response without its time, and the metered bytes without those of the time."""
-        path, before = POINTS + method, self.rest.get("/hub/usage/statistics")
+        """The response without its time."""
+        path = POINTS + method
         message = request if isinstance(request, bytes) else serialized(path, {"collection_name": "docs", **request})
-        reply = self.connection.call(
-            path, message, headers | ({"x-waggle-request-id": str(uuid.uuid4())} if translated else {})
-        )
-        assert reply.status == OK, (request, reply.error)
-        response, after = METHODS[path].response(reply.message), self.rest.ok("GET", "/hub/usage/statistics")
-        sent, received = (after["stats"][name] - before.json()["stats"][name] for name in ("bytes_in", "bytes_out"))
-        digits, _, exponent = f"{response.time:.9e}".partition("e")
-        forms = (f"{response.time:.6f}".rstrip("0").rstrip("."), f"{digits.rstrip('0').rstrip('.')}e{exponent}")
+        if translated:
+            asked = json.loads(self.translate("decode", path, message.hex()))
+            answer = self.rest.request(METHODS[path].verb, asked["target"], asked["body"])
+            assert answer.status == 200, (request, answer.text)
+            encoded = bytes.fromhex(self.translate("encode", path, answer.text))
+        else:
+            reply = self.connection.call(path, message, {"user-agent": "python-client/1.16.0", **headers})
+            assert reply.status == OK, (request, reply.error)
+            encoded = reply.message
+        response = METHODS[path].response(encoded)
         response.ClearField("time")
-        return response, sent, received - len(before.body) - min(map(len, forms))
+        return response
 
 
 @pytest.fixture(scope="module")
-def tenant(tmp_path_factory):
+def tenant(tmp_path_factory, translate):
     with MockHub() as hub:
         settings = hub.settings(**SETTINGS, **NO_LIMITS, **grpc_listener())
         with Node(tmp_path_factory.mktemp("node"), settings, hub.environment) as node:
             world = World(hub, node.start())
             with Connection(grpc_port(node), {"api-key": world.keys["acme"]["key"]}) as connection:
-                yield Tenant(world, connection)
+                yield Tenant(world, connection, translate)
 
 
 def test_point_methods_need_no_translation(translate):
@@ -133,7 +134,7 @@ def test_a_field_that_no_typed_decoder_reads_is_not_ignored(translate):
     assert not json.loads(translate("decode", path, (example(path) + serialized(path, keys)).hex()))["typed"]
 
 
-def test_reads_have_the_same_messages_and_metered_bytes(tenant):
+def test_reads_have_the_same_messages(tenant):
     for method, request in READS:
         assert tenant.call(method, request, False) == tenant.call(method, request, True), request
 
@@ -147,16 +148,15 @@ def test_a_payload_is_stored_as_the_same_text(tenant):
         one, stored = point.SerializeToString() + more, []
         message = b"\x0a\x07scratch\x1a" + bytes([len(one) & 127 | 128, len(one) >> 7]) + one
         for translated in (False, True):
-            response, sent, received = tenant.call("Upsert", message, translated)
+            tenant.call("Upsert", message, translated)
             text = tenant.rest.get("/qdrant/collections/scratch/points/1").text.split('"time"')[0]
-            stored.append((text, sent, received - len(str(response.result.operation_id))))
+            stored.append(text)
         assert stored[0] == stored[1] and text.count('"whole"') == 1 and f'"whole":{whole}' in text
 
 
-@pytest.mark.parametrize("translated", [False, True])
-def test_older_clients_get_vectors_in_the_deprecated_fields(tenant, translated):
+def test_older_clients_get_vectors_in_the_deprecated_fields(tenant):
     def vectors(agent):
-        response = tenant.call("Get", {"ids": [{"num": 0}], **WHOLE}, translated, **{"user-agent": agent})[0]
+        response = tenant.call("Get", {"ids": [{"num": 0}], **WHOLE}, False, **{"user-agent": agent})
         return response.result[0].vectors.vectors.vectors
 
     assert not any(one.data for one in vectors("python-client/1.16.0 python/3.11 grpc-python/1.70").values())

@@ -22,6 +22,7 @@ UPGRADE_TESTS = (
     "tests/cluster/test_version_floor.py",
     "tests/released/test_rollback.py",
     "tests/recovery/test_stuck_node.py",
+    "tests/qdrant_grpc/test_grpc_upgrade.py",
 )
 ARM64_TESTS = "tests/arm64"
 # These need a second build, which only their own command makes.

@@ -442,9 +442,7 @@ result<void> node::listen() {
   }
   if (card_) {
     cluster_->sharding->start();
-    cluster_->listener->serve_grpc_by([this, services = qdrant::collection_services{front_->collection_rates}](http_request& call) {
-      return grpc::serve_forwarded(call, *front_->pipeline, services);
-    });
+    cluster_->listener->serve_grpc_by(grpc::forwarded_calls(*front_->pipeline, {front_->collection_rates}));
     cluster_->listener->open(*front_->pipeline, cluster_->controller->members, static_cast<cluster_roll&>(*data_->roll), access_->audit_records.get(),
                              *cluster_->comparison, [this](std::vector<tenant_id> tenants) { return tenancy_->keeper->awake(std::move(tenants)); });
   }

@@ -71,14 +71,8 @@ tenant_roll::reply<std::optional<frozen_usage>> tenant_roll::freeze(tenant_id te
   co_return co_await run_in(rt_, work_class::maintenance, tenant_id{}, std::move(work));
 }
 
-tenant_roll::reply<tenant_roll::held_collections> tenant_roll::reported(tenant_id tenant, const tenant_record& account) {
-  const auto from = account.reported.position, to = account.reporting ? account.reporting->position : from;
-  auto work = [&kv = kv_, tenant, from, to]() -> result<held_collections> {
-    const write_overlay store(kv);
-    auto before = reported_at(store, tenant, from), now = reported_at(store, tenant, to);
-    if (!before || !now) return before ? now.error() : before.error();
-    return held_collections{std::move(*before), std::move(*now)};
-  };
+tenant_roll::reply<reported_collections> tenant_roll::reported(tenant_id tenant, std::uint64_t position) {
+  auto work = [&kv = kv_, tenant, position] { return reported_at(write_overlay(kv), tenant, position); };
   co_return co_await run_blocking(rt_, std::move(work));
 }
 

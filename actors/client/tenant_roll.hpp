@@ -41,11 +41,8 @@ class tenant_roll {
   reply<std::vector<news>> with_news();
   /// All that the tenant used until now, for the next report; none while one is on its way, or when there is nothing new.
   reply<std::optional<frozen_usage>> freeze(tenant_id tenant);
-  /// Of the report that is on its way in `account`: what each collection holds in it, and held in the one before.
-  struct held_collections {
-    reported_collections before, now;
-  };
-  reply<held_collections> reported(tenant_id tenant, const tenant_record& account);
+  /// What each collection holds in the tenant's report that is on its way, and ends at `position`.
+  reply<reported_collections> reported(tenant_id tenant, std::uint64_t position);
   /// A tenant that has done nothing since `before_ms`, and all of which was reported.
   struct idle {
     tenant_id tenant;

@@ -36,18 +36,18 @@ boost::asio::awaitable<sent> report_once(const reporting_services& with, tenant_
   if (!frozen || !*frozen) co_return sent::failed;
   const auto& account = **frozen;
   if (!account.reporting) co_return sent::nothing;
-  const auto held = co_await with.roll.reported(tenant, account);
+  const auto position = account.reporting->position;
+  const auto held = co_await with.roll.reported(tenant, position);
   if (!held) co_return sent::failed;
   if (!groups.leads(tenant)) co_return sent::nothing;
   if (with.config.sdk) {
-    const auto taken = co_await report_changed_totals(with, tenant, account, held->now);
+    const auto taken = co_await report_changed_totals(with, tenant, account, *held);
     if (!taken) co_return sent::failed;
   } else {
-    auto report = *make_report(with.identity, tenant, account, held->now);
+    auto report = *make_report(with.identity, tenant, account, *held);
     const auto taken = co_await with.hub.report_usage(tenant, std::move(report.body), std::move(report.idempotency_key));
     if (!taken) co_return sent::failed;
   }
-  const auto position = account.reporting->position;
   log_event(log_level::debug, "usage", "Usage report sent", {{"tenant", to_string(tenant)}, {"position", position}});
   std::vector<operation> end{end_report_op{position}};
   const auto ended = co_await with.book.enter(tenant, std::move(end), no_retry);

@@ -45,7 +45,7 @@ void write_members(json_writer& w, json_value record, std::initializer_list<std:
 }  // namespace
 
 std::optional<std::string> read_audit_time(std::string_view text) {
-  const auto at = parse_instant(text);
+  const auto at = parse_instant(text, text.find(':') != text.npos);  // Only a day may lack its offset.
   if (!at) return std::nullopt;
   auto time = format_rfc3339(at->unix_ms());
   time.pop_back();

@@ -135,6 +135,6 @@ TEST_CASE("audit reader: times") {
     CHECK(read_audit_time(good).has_value());
   CHECK(read_audit_time("2026-01-31T23:00:00.1234-03:00") == "2026-02-01T02:00:00.123");
   CHECK(read_audit_time("9999-12-31T23:00:00-03:00") == "9999-12-31T23:59:59.999");
-  for (const char* bad : {"", "2026", "2026-01-31Z", "2026-02-30", "2026-01-31T12:00:00.Z", "x026-01-31", "1700000000"})
+  for (const char* bad : {"", "2026", "2026-01-31Z", "2026-02-30", "2026-01-31T12:00:00", "2026-01-31T12:00:00.Z", "x026-01-31", "1700000000"})
     CHECK_FALSE(read_audit_time(bad).has_value());
 }

@@ -6,6 +6,7 @@
 #include "actors/client/refusal.hpp"
 #include "actors/client/tenant_roll.hpp"
 #include "actors/data/collection_reader.hpp"
+#include "actors/protocol/account_board.hpp"
 #include "actors/protocol/collection_deletion.hpp"
 #include "actors/protocol/interfaces.hpp"
 #include "actors/protocol/services.hpp"

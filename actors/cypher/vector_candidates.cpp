@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "actors/data/collection_reader.hpp"
 #include "base/work_limit.hpp"
 #include "storage/graph/embedding_points.hpp"
 #include "storage/shard/shard_view.hpp"

@@ -9,6 +9,7 @@
 #include "actors/data/disk_mode.hpp"
 #include "actors/data/shard_state.hpp"
 #include "actors/data/view_cell.hpp"
+#include "actors/protocol/account_board.hpp"
 #include "actors/runtime/ask_actor.hpp"
 #include "base/system_memory.hpp"
 

@@ -5,6 +5,7 @@
 #include <caf/typed_event_based_actor.hpp>
 
 #include "actors/data/write_size.hpp"
+#include "actors/protocol/account_board.hpp"
 #include "actors/runtime/ask_actor.hpp"
 #include "base/uuid.hpp"
 #include "storage/apply/annex.hpp"

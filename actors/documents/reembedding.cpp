@@ -12,6 +12,7 @@
 #include "actors/operations/write_support.hpp"
 #include "base/checksum.hpp"
 #include "base/crypto.hpp"
+#include "storage/apply/write_outcome.hpp"
 #include "storage/schema/notes_document.hpp"
 #include "storage/vector_codec.hpp"
 

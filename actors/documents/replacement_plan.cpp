@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/data/collection_reader.hpp"
 #include "storage/apply/staged_chunks.hpp"
 #include "storage/apply/vector_rules.hpp"
 #include "storage/schema/collection_schema.hpp"

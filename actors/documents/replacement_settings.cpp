@@ -2,10 +2,12 @@
 
 #include <algorithm>
 
+#include "actors/data/collection_reader.hpp"
 #include "actors/operations/collections.hpp"
 #include "actors/operations/vector_source.hpp"
 #include "actors/operations/write_support.hpp"
 #include "storage/apply/settings_changes.hpp"
+#include "storage/apply/write_outcome.hpp"
 
 namespace waggle::documents {
 namespace {

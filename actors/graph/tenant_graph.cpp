@@ -1,6 +1,7 @@
 #include "actors/graph/tenant_graph.hpp"
 
 #include "actors/data/collection_state.hpp"
+#include "actors/protocol/account_board.hpp"
 #include "base/work_limit.hpp"
 #include "storage/apply/keyspace.hpp"
 #include "storage/apply/records.hpp"

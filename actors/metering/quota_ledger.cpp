@@ -2,6 +2,7 @@
 
 #include <caf/typed_event_based_actor.hpp>
 
+#include "actors/protocol/account_board.hpp"
 #include "actors/runtime/direct_call.hpp"
 #include "actors/runtime/fault_injection.hpp"
 #include "base/log.hpp"

@@ -6,6 +6,7 @@
 #include <caf/send.hpp>
 
 #include "actors/client/refusal.hpp"
+#include "actors/protocol/account_board.hpp"
 #include "actors/runtime/ask.hpp"
 #include "base/text_out.hpp"
 

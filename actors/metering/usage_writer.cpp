@@ -4,6 +4,7 @@
 #include <chrono>
 #include <map>
 
+#include "actors/protocol/account_board.hpp"
 #include "base/uuid.hpp"
 
 namespace waggle {

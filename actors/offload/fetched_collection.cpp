@@ -11,6 +11,7 @@
 #include "base/uuid.hpp"
 #include "storage/apply/account.hpp"
 #include "storage/apply/records.hpp"
+#include "storage/apply/tenant_record.hpp"
 #include "storage/apply/write_overlay.hpp"
 #include "storage/index/spare_cores.hpp"
 #include "storage/schema/collection_schema.hpp"

@@ -10,6 +10,7 @@
 #include "actors/offload/object_leases.hpp"
 #include "actors/offload/offloader.hpp"
 #include "actors/offload/onloader.hpp"
+#include "storage/apply/tenant_record.hpp"
 
 namespace waggle {
 

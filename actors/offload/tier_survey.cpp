@@ -5,6 +5,7 @@
 #include "actors/data/collection_reader.hpp"
 #include "storage/apply/account.hpp"
 #include "storage/apply/staged_chunks.hpp"
+#include "storage/apply/tenant_record.hpp"
 #include "storage/apply/write_overlay.hpp"
 #include "storage/chunk_stage.hpp"
 #include "storage/kv/value_sharing.hpp"

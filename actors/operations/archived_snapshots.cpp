@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "actors/data/collection_reader.hpp"
 #include "actors/operations/collections.hpp"
 
 namespace waggle::ops {

@@ -8,6 +8,7 @@
 #include "actors/operations/write_support.hpp"
 #include "actors/protocol/write_command.hpp"
 #include "storage/apply/parents.hpp"
+#include "storage/apply/write_outcome.hpp"
 #include "storage/schema/collection_schema.hpp"
 
 namespace waggle::ops {

@@ -8,6 +8,7 @@
 #include "actors/operations/uuid_ids.hpp"
 #include "actors/operations/write_run.hpp"
 #include "actors/versions/version_edits.hpp"
+#include "storage/apply/write_outcome.hpp"
 
 namespace waggle::ops {
 namespace {

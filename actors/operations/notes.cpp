@@ -5,6 +5,7 @@
 #include "actors/operations/write_support.hpp"
 #include "actors/protocol/write_command.hpp"
 #include "base/text_out.hpp"
+#include "storage/apply/write_outcome.hpp"
 #include "storage/payload/payload.hpp"
 #include "storage/schema/notes_document.hpp"
 #include "storage/text/analysis_settings.hpp"

@@ -7,6 +7,7 @@
 #include "actors/operations/queries.hpp"
 #include "actors/operations/rewrite_steps.hpp"
 #include "storage/apply/snapshot_task.hpp"
+#include "storage/apply/tenant_record.hpp"
 #include "storage/apply/write_outcome.hpp"
 
 namespace waggle::ops {

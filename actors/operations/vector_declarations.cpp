@@ -6,6 +6,7 @@
 #include "actors/operations/write_support.hpp"
 #include "actors/protocol/write_command.hpp"
 #include "base/text_out.hpp"
+#include "storage/apply/write_outcome.hpp"
 #include "storage/json/schema_request.hpp"
 
 namespace waggle::ops {

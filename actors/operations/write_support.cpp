@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "actors/client/refusal.hpp"
+#include "actors/data/collection_reader.hpp"
 #include "actors/operations/collections.hpp"
 #include "actors/operations/default_provider.hpp"
 #include "actors/operations/vector_source.hpp"

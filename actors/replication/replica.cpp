@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/protocol/account_board.hpp"
 #include "actors/protocol/peer_network.hpp"
 #include "actors/replication/refusals.hpp"
 #include "base/log.hpp"

@@ -1,6 +1,7 @@
 #include "actors/sharding/spread_collections.hpp"
 
 #include "actors/data/collection_reader.hpp"
+#include "actors/protocol/account_board.hpp"
 #include "base/log.hpp"
 #include "storage/apply/account.hpp"
 #include "storage/apply/history.hpp"

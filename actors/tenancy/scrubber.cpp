@@ -7,6 +7,7 @@
 #include <fstream>
 
 #include "actors/data/collection_reader.hpp"
+#include "actors/data/view_cell.hpp"
 #include "actors/protocol/peer_rpc.hpp"
 #include "actors/runtime/ask.hpp"
 #include "actors/runtime/jobs.hpp"

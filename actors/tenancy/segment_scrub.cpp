@@ -6,6 +6,7 @@
 #include "actors/data/collection_reader.hpp"
 #include "actors/data/live_rows.hpp"
 #include "actors/data/segment_transfer.hpp"
+#include "actors/data/view_cell.hpp"
 #include "base/uuid.hpp"
 #include "storage/segment/block_cache.hpp"
 #include "storage/segment/segment_verify.hpp"

@@ -9,6 +9,7 @@
 #include "base/codec.hpp"
 #include "storage/apply/account.hpp"
 #include "storage/apply/annex.hpp"
+#include "storage/apply/tenant_record.hpp"
 #include "storage/apply/write_overlay.hpp"
 #include "storage/kv/kv_store.hpp"
 #include "storage/segment/block_cache.hpp"

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "actors/jobs/job_output.hpp"
+#include "actors/protocol/account_board.hpp"
 #include "actors/runtime/ask.hpp"
 #include "actors/runtime/jobs.hpp"
 #include "actors/runtime/lanes.hpp"

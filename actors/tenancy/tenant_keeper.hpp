@@ -22,6 +22,7 @@
 #include "actors/protocol/services.hpp"
 #include "actors/runtime/ask.hpp"
 #include "actors/tenancy/standing_book.hpp"
+#include "storage/kv/kv_store.hpp"
 #include "storage/seal/key_ring.hpp"
 
 namespace waggle {

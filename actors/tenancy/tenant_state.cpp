@@ -11,6 +11,7 @@
 #include "actors/data/collection_state.hpp"
 #include "actors/data/view_cell.hpp"
 #include "actors/graph/tenant_graph.hpp"
+#include "actors/protocol/account_board.hpp"
 #include "actors/protocol/collection_deletion.hpp"
 #include "actors/protocol/collection_files.hpp"
 #include "actors/runtime/ask_actor.hpp"

@@ -4,6 +4,7 @@
 
 #include "actors/data/collection_reader.hpp"
 #include "actors/data/segment_transfer.hpp"
+#include "actors/data/view_cell.hpp"
 #include "actors/runtime/jobs.hpp"
 #include "base/log.hpp"
 #include "storage/kv/value_sharing.hpp"

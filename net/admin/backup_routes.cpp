@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "actors/backup/backup_service.hpp"
+#include "actors/data/collection_summary.hpp"
 #include "base/crypto.hpp"
 #include "config/settings.hpp"
 #include "net/admin/handlers.hpp"

@@ -1,4 +1,5 @@
 // What a tenant holds, may have and used (contract rest.md §7).
+#include "actors/data/collection_summary.hpp"
 #include "actors/metering/limits_source.hpp"
 #include "actors/metering/usage_writer.hpp"
 #include "net/admin/handlers.hpp"

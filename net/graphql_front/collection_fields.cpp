@@ -6,6 +6,7 @@
 #include "net/rest/collection_calls.hpp"
 #include "net/rest/node_state.hpp"
 #include "net/rest/shapes.hpp"
+#include "storage/apply/write_outcome.hpp"
 
 namespace waggle::rest {
 namespace {

@@ -5,6 +5,7 @@
 #include "net/mcp/tool_run.hpp"
 #include "net/rest/collection_calls.hpp"
 #include "net/rest/embedded_text.hpp"
+#include "storage/apply/write_outcome.hpp"
 
 namespace waggle::mcp {
 namespace {

@@ -4,6 +4,7 @@
 #include "net/qdrant/collection_config.hpp"
 #include "net/qdrant/envelope.hpp"
 #include "net/qdrant/vector_params.hpp"
+#include "storage/apply/write_outcome.hpp"
 
 namespace waggle::qdrant {
 

@@ -1,5 +1,6 @@
 #include "net/qdrant/snapshot_checksums.hpp"
 
+#include "actors/data/collection_reader.hpp"
 #include "actors/operations/archived_snapshots.hpp"
 #include "base/checksum.hpp"
 #include "base/crypto.hpp"

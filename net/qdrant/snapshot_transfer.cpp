@@ -11,6 +11,7 @@
 #include "net/qdrant/snapshots.hpp"
 #include "net/rest/open_stream.hpp"
 #include "net/rest/route_caller.hpp"
+#include "storage/apply/write_outcome.hpp"
 
 namespace waggle::qdrant {
 namespace {

@@ -8,6 +8,7 @@
 #include "actors/operations/vector_source.hpp"
 #include "base/limits.hpp"
 #include "net/rest/shapes.hpp"
+#include "storage/apply/write_outcome.hpp"
 #include "storage/index/product_codes.hpp"
 #include "storage/json/collection_request.hpp"
 #include "storage/schema/on_disk_setting.hpp"

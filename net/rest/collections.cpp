@@ -7,6 +7,7 @@
 #include "net/rest/collection_calls.hpp"
 #include "net/rest/handlers.hpp"
 #include "net/rest/shapes.hpp"
+#include "storage/apply/write_outcome.hpp"
 #include "storage/index/encoding.hpp"
 #include "storage/json/collection_request.hpp"
 #include "storage/log/operation.hpp"

@@ -4,6 +4,7 @@
 #include <array>
 #include <set>
 
+#include "actors/data/collection_reader.hpp"
 #include "actors/documents/documents.hpp"
 #include "actors/documents/embedding_jobs.hpp"
 #include "actors/documents/reembedding.hpp"

@@ -5,6 +5,7 @@
 #include <charconv>
 #include <map>
 
+#include "actors/data/collection_reader.hpp"
 #include "actors/documents/embedding_jobs.hpp"
 #include "actors/operations/text_chunks.hpp"
 #include "actors/versions/open_steps.hpp"

@@ -7,6 +7,7 @@
 #include "actors/client/refusal.hpp"
 #include "actors/cluster/handover_gate.hpp"
 #include "actors/cluster/membership.hpp"
+#include "actors/data/collection_reader.hpp"
 #include "actors/protocol/write_concern.hpp"
 #include "actors/runtime/handler_ticket.hpp"
 #include "actors/runtime/spare_memory.hpp"

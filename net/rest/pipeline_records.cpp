@@ -1,6 +1,7 @@
 // What is left of a request when it has its answer: its tenant's headers, its record, its metrics, and what HiveHub is told.
 #include <charconv>
 
+#include "actors/protocol/account_board.hpp"
 #include "base/hex.hpp"
 #include "base/log.hpp"
 #include "net/http/error_body.hpp"

@@ -171,7 +171,7 @@ answer list_vectors(handler_context& c) {
   size.least = 0;  // the loop decides between a shorter page and a refusal
   const auto written_max = (request.with_vectors ? 2 : 1) * response_bytes_max;  // `write_vector` shows each value under two names
   // Growing would copy the text. Pages that stay unwritten take no memory.
-  if (size.likely > answer_bytes_max) out.reserve(std::min(size.likely, written_max) * 5 / 4);
+  if (size.likely > ops::answer_bytes_max) out.reserve(std::min(size.likely, written_max) * 5 / 4);
   if (const auto room = size.reserve(c.scope, out); !room) co_return room.error();
   json_writer w(out);
   w.begin_object().key("vectors").begin_array();

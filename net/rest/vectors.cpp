@@ -8,6 +8,7 @@
 #include "net/rest/handlers.hpp"
 #include "net/rest/item_report.hpp"
 #include "net/rest/shapes.hpp"
+#include "storage/apply/write_outcome.hpp"
 #include "storage/json/point_request.hpp"
 #include "storage/json/vector_request.hpp"
 

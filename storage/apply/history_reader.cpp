@@ -7,6 +7,7 @@
 
 #include "storage/apply/account.hpp"
 #include "storage/apply/records.hpp"
+#include "storage/apply/tenant_record.hpp"
 #include "storage/apply/write_overlay.hpp"
 #include "storage/kv/kv_store.hpp"
 

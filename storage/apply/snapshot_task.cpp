@@ -3,6 +3,7 @@
 #include "base/codec.hpp"
 #include "storage/apply/records.hpp"
 #include "storage/apply/stored_point.hpp"
+#include "storage/apply/tenant_record.hpp"
 #include "storage/chunk_stage.hpp"
 #include "storage/kv/held_snapshots.hpp"
 #include "storage/kv/quarantined_records.hpp"

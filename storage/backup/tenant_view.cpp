@@ -9,6 +9,7 @@
 #include "storage/apply/lost_points.hpp"
 #include "storage/apply/records.hpp"
 #include "storage/apply/snapshot_task.hpp"
+#include "storage/apply/tenant_record.hpp"
 #include "storage/chunk_stage.hpp"
 #include "storage/kv/kv_store.hpp"
 #include "storage/kv/lost_vector_marks.hpp"

@@ -10,6 +10,7 @@
 #include "storage/apply/graph_header.hpp"
 #include "storage/apply/records.hpp"
 #include "storage/apply/snapshot_task.hpp"
+#include "storage/apply/tenant_record.hpp"
 #include "storage/graph/analyzers.hpp"
 #include "storage/graph/embedding_points.hpp"
 #include "storage/kv/kv_store.hpp"

@@ -5,6 +5,7 @@
 #include "base/codec.hpp"
 #include "fuzz.hpp"
 #include "storage/log/entry_codec.hpp"
+#include "storage/log/operation.hpp"
 
 using namespace waggle;
 using fuzz::require;

@@ -1,3 +1,4 @@
+#include "actors/protocol/account_board.hpp"
 #include "world.hpp"
 
 #include <unistd.h>

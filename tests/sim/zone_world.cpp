@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include "actors/cluster/group_changes.hpp"
+#include "actors/protocol/account_board.hpp"
 #include "client.hpp"
 #include "cluster/control/control_voters.hpp"
 #include "storage/log/entry_codec.hpp"

@@ -1,4 +1,4 @@
-"""How many sources an edit of a header recompiles, and what a handler can see (ADR 0108)."""
+"""How much of the build an edit of a header recompiles, and what a handler can see (ADR 0108)."""
 
 import re
 from functools import cache
@@ -7,6 +7,7 @@ from pathlib import PurePosixPath
 import pytest
 
 from test_tidy import complain, text_of, tracked
+from test_unity_files import unity_files
 
 OPERATIONS = "storage/log/operation.hpp"
 RECORDS = "storage/apply/records.hpp"
@@ -14,9 +15,21 @@ STATE_MACHINE = "storage/apply/state_machine.hpp"
 SETTINGS = "subprojects/config/config/settings.hpp"
 MESSAGES = "actors/protocol/messages.hpp"
 SERVICES = "actors/protocol/services.hpp"
+MECHANISMS = (OPERATIONS, RECORDS, STATE_MACHINE, SETTINGS, MESSAGES, SERVICES)
 
-# Sources that include the header, directly or not. Tests count.
-REACH_MAX = {OPERATIONS: 215, RECORDS: 130, STATE_MACHINE: 75, SETTINGS: 80, MESSAGES: 200, SERVICES: 170}
+# Percent of the programs' lines that are compiled again, which stands for compile time. A unity file counts whole.
+REACH_MAX = {
+    "storage/kv/kv_store.hpp": 35,
+    "storage/apply/collection_record.hpp": 43,
+    "storage/apply/tenant_record.hpp": 38,
+    "actors/data/collection_reader.hpp": 25,
+    OPERATIONS: 33,
+    RECORDS: 27,
+    STATE_MACHINE: 9,
+    SETTINGS: 16,
+    MESSAGES: 27,
+    SERVICES: 24,
+}
 DATA_FOLDERS = (
     "actors/cypher/",
     "actors/operations/",
@@ -63,17 +76,30 @@ def reach(header):
     return [path for path in include_graph() if path.endswith(".cpp") and header in seen_by(path)]
 
 
+@cache
+def units():
+    sources = {path for path in include_graph() if path.endswith(".cpp") and not path.startswith("tests/")}
+    joined = [unit for unit in unity_files() if sources.issuperset(unit)]
+    alone = [[path] for path in sources.difference(*joined)]
+    return [(unit, sum(text_of(path).count("\n") for path in unit)) for unit in joined + alone]
+
+
+def percent_rebuilt(header):
+    reached = set(reach(header))
+    return 100 * sum(lines for unit, lines in units() if reached.intersection(unit)) / sum(n for _, n in units())
+
+
 @pytest.mark.parametrize("header", REACH_MAX)
-def test_an_edit_reaches_few_sources(header):
+def test_an_edit_rebuilds_a_bounded_share(header):
     direct = [path for path, included in include_graph().items() if header in included]
-    widest = sorted(((len(reach(path)), path) for path in direct), reverse=True)[:3]
+    widest = sorted(direct, key=percent_rebuilt, reverse=True)[:3]
     assert len(direct) < len(reach(header)), "indirect includes were not followed"
-    assert len(reach(header)) <= REACH_MAX[header], f"declare its types forward in one of {widest}"
+    assert percent_rebuilt(header) <= REACH_MAX[header], f"declare its types forward in one of {widest}"
 
 
 def test_the_headers_of_every_handler_are_narrow():
     common = ("net/rest/handler.hpp", "net/rest/routes.hpp", "net/admin/handlers.hpp", "actors/operations/context.hpp")
-    complain([chain(path, header) for path in common for header in REACH_MAX if header in seen_by(path)])
+    complain([chain(path, header) for path in common for header in MECHANISMS if header in seen_by(path)])
 
 
 def test_data_handlers_see_neither_the_state_machine_nor_the_actors_nor_all_settings():

@@ -2,6 +2,7 @@
 // The node: everything in start order, stopped in reverse. Owned by main; main's thread only.
 #include <memory>
 
+#include "actors/protocol/account_board.hpp"
 #include "actors/replication/group_state.hpp"
 #include "actors/tenancy/memory_reclaimer.hpp"
 #include "actors/tenancy/tenant_state.hpp"

@@ -5,6 +5,7 @@
 #include <future>
 
 #include "actors/data/shard_loader.hpp"
+#include "actors/protocol/account_board.hpp"
 
 namespace waggle {
 

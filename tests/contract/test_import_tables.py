@@ -18,7 +18,7 @@ SAME_TABLE = {
     "sep line.csv": "sep=;\n" + GERMAN,
     "quoted decimal commas.csv": '"' + GERMAN.strip().replace(";", '","').replace("\n", '"\n"') + '"',
     "utf16.csv": TABLE.encode("utf-16"),
-    "utf16 without mark.txt": TABLE.replace(",", "\t").encode("utf-16-be"),
+    "utf16 big endian.txt": codecs.BOM_UTF16_BE + TABLE.replace(",", "\t").encode("utf-16-be"),
     "utf32.csv": codecs.BOM_UTF32_BE + TABLE.encode("utf-32-be"),
     "windows.csv": TABLE.encode("cp1252"),
     "mac.csv": TABLE.replace("\n", "\r"),
@@ -128,7 +128,7 @@ def test_a_type_can_be_given(importer):
 
 def test_what_comes_after_the_sample_counts(importer):
     rows = "".join(f"{n},{'x' * 5000},1.10\n" for n in range(900))
-    table = f"id,text,release\n{rows}last,café,2.0rc1\n".encode("cp1252")
+    table = f"id,text,release\n{rows}last,Café crème,2.0rc1\n".encode("cp1252")
     said = importer.load("t.csv", table, "--dry-run")
     assert "release (text)" in said
     assert "read as Windows-1252" in said
@@ -181,6 +181,8 @@ def test_a_matrix_without_a_header(importer):
     "encoding, text",
     [
         ("cp1251", "пчела несёт мёд"),
+        ("cp1252", "señor Muñoz"),
+        ("utf-16-be", "bee"),
         ("cp1250", "Łódź"),
         ("cp1250", "Pszczoły zimują w kłębie."),
         ("cp1250", "Včely sbírají nektar z květů a nosí ho do úlu."),
@@ -195,7 +197,13 @@ def test_another_encoding_must_be_named(importer, encoding, text):
     assert importer.payloads() == {"a": {"content": text}}
 
 
-@pytest.mark.parametrize("text", ["«\xa0été\xa0» à\xa0côté", "it’s 5 €", "señor Muñoz"])
+def test_a_damaged_byte_in_utf8_costs_only_its_record(importer):
+    table = "id,text\na,café\n".encode() + b"b,\xff\xe9 \xe8\n"
+    assert "is not UTF-8" in importer.load("t.csv", table, "--allow-rejects")
+    assert importer.payloads() == {"a": {"content": "café"}}
+
+
+@pytest.mark.parametrize("text", ["«\xa0été\xa0» à\xa0côté", "it’s a bee \u2013 really", "Größe"])
 def test_windows_1252_is_recognized_and_named(importer, text):
     assert "Windows-1252 is a guess" in importer.load("t.csv", f"id,text\na,{text}\n".encode("cp1252"))
     assert importer.payloads() == {"a": {"content": text}}
@@ -224,7 +232,7 @@ def test_it_says_what_it_understood(importer):
     *understood, result = importer.run("t.csv").splitlines()
     assert understood == dry.splitlines()[:-1]
     assert understood == [
-        "format      csv, separated by ';', decimal commas, UTF-16LE",
+        "format      csv, separated by ';', decimal commas, UTF-16",
         "id          'id'",
         "vector      'v0' to 'v2', dimension 3",
         "text        'text'",

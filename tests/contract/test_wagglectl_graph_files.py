@@ -40,7 +40,9 @@ SAME_PEOPLE = {
 
 @pytest.mark.parametrize("name", SAME_PEOPLE)
 def test_the_same_nodes_in_another_form(graph, name):
-    assert "2 nodes and 0 relationships imported" in graph.load("--nodes", graph.write(name, SAME_PEOPLE[name]))
+    words = ["--encoding", "cp1252"] if name == "german.csv" else []  # One accent does not tell the encoding.
+    said = graph.load("--nodes", graph.write(name, SAME_PEOPLE[name]), *words)
+    assert "2 nodes and 0 relationships imported" in said
     assert exact(graph.nodes()) == exact(PEOPLE_NODES)
     assert [path.name for path in graph.folder.iterdir()] == [name]
 

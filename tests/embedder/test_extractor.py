@@ -77,13 +77,12 @@ HTML = {
     "declared": ("<meta charset=koi8-r><p>Мёд".encode("koi8-r"), "Мёд"),
     "latin-1": ("<meta charset=iso-8859-1><p>“5 €”".encode("cp1252"), "“5 €”"),
     "converted": ("<meta charset=iso-8859-1><p>café", "café"),
-    "sniffed": ("<p>Grüße aus dem Café".encode("cp1252"), "Grüße aus dem Café"),
     "comment": ("<!-- <meta charset=cp1251> --><meta charset=cp1252><p>café".encode("cp1252"), "café"),
     "hebrew": ("<meta charset=iso-8859-8-i><p>הדבורים אוספות צוף".encode("cp1255"), "הדבורים אוספות צוף"),
-    "damaged": ("<p>été à côté ".encode() * 2 + b"\xff", "été à côté\n\nété à côté \ufffd"),
     **{
         encoding: (f"<p>{text}".encode(encoding), text)
         for encoding, text in {
+            "cp1252": "Die Bienen fliegen über die Wiese und sammeln süßen Nektar für den Winter.",
             "cp1250": "Pszczoły zimują w kłębie, a matka składa jaja wiosną.",
             "iso8859-2": "Včely sbírají nektar z květů a nosí ho do úlu, kde zraje med.",
             "cp1254": "Arılar çiçeklerden nektar toplar ve kovana taşır.",
@@ -183,6 +182,8 @@ REFUSALS = {
     "words.docx": (lambda: "Only words", "broken", "not PDF"),
     "binary.html": (lambda: bytes(range(256)), "broken", "binary"),
     "unsure.html": (lambda: "<p>Пчёлы".encode("cp1251"), "broken", "save it as UTF-8"),
+    "short.html": (lambda: "<p>Grüße aus dem Café".encode("cp1252"), "broken", "save it as UTF-8"),
+    "damaged.html": (lambda: "<p>été à côté ".encode() * 2 + b"\xff", "broken", "save it as UTF-8"),
     "abyss.html": (lambda: "<div>" * 5000 + "a", "broken", "nested"),
     "missing.pdf": (lambda: None, "broken", "No such file"),
     "huge.html": (lambda: ("<p>" + "é" * 2**20) * 8, "too_large", "16 MiB"),

@@ -9,21 +9,18 @@ UNSURE_BELOW = 0.1
 
 
 def decode_html(data: bytes, warnings: list[str]) -> str:
-    # One damaged byte would make chardet read all of a UTF-8 file as another encoding.
-    text = data.decode(errors="replace")
-    invalid = text.count("\ufffd") - data.count("\ufffd".encode())
-    encoding = "utf-8-sig"
-    if invalid * 4 >= len(text) - len(text.encode("ascii", "ignore")):
-        found = chardet.detect(
-            data, max_bytes=len(data) + 1, prefer_superset=True, compat_names=False, exclude_encodings=["utf-7"]
-        )
-        encoding = found["encoding"] or "cp1252"
-        if found["confidence"] < UNSURE_BELOW and data.decode(encoding, "replace") != data.decode("cp1252", "replace"):
-            raise ExtractError("broken", "The file declares no usable encoding and is not UTF-8; save it as UTF-8")
-        if found["confidence"] < GUESSED_BELOW and invalid:
-            warnings.append(f"The file declares no usable encoding and was read as {encoding}; save it as UTF-8")
+    found = chardet.detect(
+        data, max_bytes=len(data) + 1, prefer_superset=True, compat_names=False, exclude_encodings=["utf-7"]
+    )
+    encoding = found["encoding"]
+    if encoding is None:
+        raise ExtractError("broken", "The file is binary, not HTML; save it as HTML")
+    if found["confidence"] < UNSURE_BELOW:
+        raise ExtractError("broken", "The file is not valid UTF-8, and its encoding is unclear; save it as UTF-8")
+    if found["confidence"] < GUESSED_BELOW and not encoding.startswith("utf"):
+        warnings.append(f"The file declares no usable encoding and was read as {encoding}; save it as UTF-8")
     try:
         return data.decode(encoding)
     except UnicodeDecodeError:
-        warnings.append(f"Bytes that are not {encoding.removesuffix('-sig')} were replaced; save the file as UTF-8")
+        warnings.append(f"Bytes that are not {encoding} were replaced; save the file as UTF-8")
         return data.decode(encoding, "replace")

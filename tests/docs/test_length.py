@@ -2,19 +2,25 @@
 
 from node import REPOSITORY
 
-MANUAL_WORDS_MAX = 39_000
+GUIDES = ("docs/guides/*.md", "docs/operations/*.md")
+GUIDE_WORDS_MAX = 39_000
+MANUAL_WORDS_MAX = 94_000
 README_LINES_MAX = 100
 README_LINE_CHARACTERS_MAX = 170
 
 
-def words_by_page():
-    pages = [*REPOSITORY.glob("docs/guides/*.md"), *REPOSITORY.glob("docs/operations/*.md")]
+def words_in(*patterns):
+    pages = [page for pattern in patterns for page in REPOSITORY.glob(pattern)]
     assert pages
-    return {page: len(page.read_text(encoding="utf-8").split()) for page in pages}
+    return sum(len(page.read_text(encoding="utf-8").split()) for page in pages)
 
 
 def test_guides_and_operations_together():
-    assert sum(words_by_page().values()) <= MANUAL_WORDS_MAX
+    assert words_in(*GUIDES) <= GUIDE_WORDS_MAX
+
+
+def test_the_whole_manual():
+    assert words_in(*GUIDES, "README.md", "docs/*.md", "docs/reference/*.md") <= MANUAL_WORDS_MAX
 
 
 def test_the_readme_fits_two_screens_before_its_table_of_pages():

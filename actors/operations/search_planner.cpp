@@ -29,7 +29,8 @@ class search_planner {
     plan.root.threshold = request_.threshold;
     if (!request_.accept.matches_all()) plan.root.accept = request_.accept.for_vector(schema().vector_name());
     if (auto planned = root_step(plan.mode, plan.root); !planned) return planned;
-    if (plan.root.fuses() && plan.candidates == 0) plan.candidates = first_fused_candidates;
+    // The pages of `/query` agree whatever their limits. The compatibility routes promise one fusion at their limit.
+    if (request_.needs_model && plan.root.fuses() && plan.candidates == 0) plan.candidates = first_fused_candidates;
     return request_.diversity > 0 ? add_diversity(plan) : result<void>();
   }
 

@@ -54,8 +54,7 @@ result<void> text_decoder::open(const std::string& encoding) {
   if (!encoding.empty()) return use(encoding);
   if (narrow.size() >= head->size() / 8 * 7 || (decide() && unit_bytes_ > 1)) return {};
   return failure(ec::validation_error,
-                 "Cannot tell the format of the source, which is binary or lacks a byte order mark; say which with "
-                 "--format, or with --encoding such as utf-16le");
+                 "it is not text, or lacks a byte order mark; name its --format, or an --encoding such as utf-16le");
 }
 
 result<void> text_decoder::decide() {

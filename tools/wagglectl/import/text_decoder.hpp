@@ -9,8 +9,8 @@
 
 namespace waggle::ctl {
 
-/// Without a byte order mark, the first bytes beyond ASCII decide, wherever they are: UTF-8, Windows-1252 if uchardet
-/// reads them so, or a refusal.
+/// The first bytes beyond ASCII decide, wherever they are: UTF-8 if they are valid, else what uchardet says. Only
+/// Unicode and Windows-1252 are taken from it.
 /// A byte that the encoding does not have becomes one that UTF-8 does not have, so that only its record is rejected.
 class text_decoder final : public byte_source {
  public:

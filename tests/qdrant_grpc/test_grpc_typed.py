@@ -174,3 +174,11 @@ def test_nan_in_a_payload_is_null(module_node, make_client):
     client.upsert(name, [m.PointStruct(id=1, vector=NEAR, payload={"a": math.nan, "b": [1.5, {"c": -math.inf}]})])
     client.set_payload(name, {"d": [math.nan]}, [1])
     assert client.retrieve(name, [1])[0].payload == {"a": None, "b": [1.5, {"c": None}], "d": [None]}
+
+
+def test_a_batch_takes_the_deprecated_operations(tenant):
+    scratch = "/qdrant/collections/scratch/points"
+    tenant.rest.ok("PUT", scratch, {"points": [{"id": n, "vector": {}, "payload": {"n": n}} for n in (7, 8)]})
+    older = [{"delete_deprecated": {"points": {"ids": [{"num": 7}]}}}, {"clear_payload_deprecated": {"filter": {}}}]
+    tenant.call("UpdateBatch", {"collection_name": "scratch", "operations": older}, False)
+    assert tenant.rest.ok("POST", scratch, {"ids": [7, 8]})["result"] == [{"id": 8, "payload": {}}]

@@ -182,7 +182,6 @@ def test_a_matrix_without_a_header(importer):
     [
         ("cp1251", "пчела несёт мёд"),
         ("cp1252", "señor Muñoz"),
-        ("utf-16-be", "bee"),
         ("cp1250", "Łódź"),
         ("cp1250", "Pszczoły zimują w kłębie."),
         ("cp1250", "Včely sbírají nektar z květů a nosí ho do úlu."),
@@ -195,6 +194,13 @@ def test_another_encoding_must_be_named(importer, encoding, text):
     assert "--encoding" in importer.refusal("t.csv", table)
     assert "guess" not in importer.load("t.csv", table, "--encoding", encoding)
     assert importer.payloads() == {"a": {"content": text}}
+
+
+def test_utf16_without_a_mark_must_be_named(importer):
+    table = TABLE.encode("utf-16-be")
+    assert "--encoding" in importer.refusal("t.csv", table, code=2)
+    importer.load("t.csv", table, "--encoding", "utf-16be")
+    assert importer.vectors() == VECTORS
 
 
 def test_a_damaged_byte_in_utf8_costs_only_its_record(importer):

@@ -29,7 +29,7 @@ def names(text):
 READS = names("""accounts list, audit tail, audit verify, backup jobs, backup list, backup restore-points, backup show,
     backup verify, cluster backup list, cluster backup show, cluster backup verify, collections list, collections lost,
     collections show, collections snapshots, completion, doctor, graph stats, hub keys list, hub keys show, keys list,
-    members, migrate scan, migrate status, query, search, shards, status, tenancy decrypt, tenant list, tenant show,
+    members, migrate scan, migrate status, query, shards, status, tenancy decrypt, tenant list, tenant show,
     tenant tiers, upgrade status, usage, version""")
 ADDS = names("""add-groups, backup consolidate, backup create, backup drill, backup upload, cluster backup create,
     cluster restore, collections create, hub keys create, init, join, keys create, migrate execute, migrate plan,

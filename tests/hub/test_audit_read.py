@@ -190,7 +190,7 @@ def test_the_command_line(busy):
     key = world.keys["acme"]["key"]
     code, text = tail(world.node, key, "tail", "--limit", "3", "--action", "manage")
     assert code == 0 and [json.loads(line)["correlation_id"] for line in text.splitlines()] == ["a8", "a9", "for-acme"]
-    code, text = tail(world.node, key, "list", "--action", "delete_collection", output="table")
+    code, text = tail(world.node, key, "tail", "--action", "delete_collection", output="table")
     assert code == 0 and len(text.splitlines()) == 2 and "delete_collection" in text
     assert tail(world.node, key, "tail", "--tenant", world.users["birch"])[0] == 5
     assert tail(world.node, "hh_live_" + "0" * 32, "tail")[0] == 4

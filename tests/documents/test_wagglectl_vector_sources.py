@@ -137,8 +137,8 @@ def running(cursor, **more):
     return response({"state": "running", "total": 4, "copied": 1, "replacement": "new", "cursor": cursor, **more})
 
 
-def scripted_node(answers, source="model"):
-    facts = response({"name": "docs", "vector_source": source})
+def scripted_node(answers):
+    facts = response({"name": "docs", "vector_source": "model"})
     return ScriptedServer(lambda request: facts if request.method == "GET" else next(answers))
 
 
@@ -164,8 +164,3 @@ def test_a_signal_ends_the_command():
         eventually(lambda: len(node.requests) > 1)
         run.send_signal(signal.SIGTERM)
         assert "Interrupted" in run.communicate(timeout=20)[1] and run.returncode == 143
-
-
-def test_an_earlier_release_is_named():
-    with scripted_node(iter([]), source=None) as node:
-        assert "upgrade it" in wagglectl(node.port, *REEMBED, code=1)

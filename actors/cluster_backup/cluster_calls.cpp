@@ -2,6 +2,7 @@
 
 #include "actors/runtime/jobs.hpp"
 #include "base/codec.hpp"
+#include "base/json.hpp"
 #include "storage/backup/cluster_encryption.hpp"
 
 namespace waggle {
@@ -34,7 +35,9 @@ result<std::optional<std::string>> outcome_in(std::string_view body) {
   const auto code = r.varint();
   std::string message(r.text()), details(r.text());
   if (!r.done()) return failure(ec::internal_error);
-  return failure(code < static_cast<std::uint64_t>(ec::count_) ? static_cast<ec>(code) : ec::internal_error, std::move(message), std::move(details));
+  failure why(code < static_cast<std::uint64_t>(ec::count_) ? static_cast<ec>(code) : ec::internal_error, std::move(message), std::move(details));
+  if (!detail_of(why, "backup_key_id").empty()) why.reason = failure_reason::wrong_backup_key;
+  return why;
 }
 
 result<cluster_summary> summary_of(const cluster_folder& folder, const std::string& id, std::uint64_t node) {

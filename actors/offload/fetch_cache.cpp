@@ -7,6 +7,7 @@ namespace waggle {
 namespace {
 failure still_fetching() {
   failure why(ec::not_ready, "The collection is offloaded, and is being fetched from the bucket; retry");
+  why.reason = failure_reason::collection_offloaded;
   why.retry_after_seconds = 1;
   return why;
 }

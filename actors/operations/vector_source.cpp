@@ -46,9 +46,10 @@ reply<vector_origin> find_vector_source(context& c, const collection_reader& rea
   while (true) {
     auto reading = c.db.read_disk(c.scope, [&reader] { return source_of_first_points(reader); });
     const auto found = co_await std::move(reading);
-    if (found || found.error().reason != failure_reason::snapshot_task_running || c.scope.deadline_ms() == 0)
-      co_return found;
-    // Opening the collection waits for the end of a restore or a large write.
+    if (found || c.scope.deadline_ms() == 0) co_return found;
+    const auto why = found.error().reason;
+    if (why != failure_reason::snapshot_task_running && why != failure_reason::collection_offloaded) co_return found;
+    // Opening the collection waits for the end of a restore or a large write, and for points that were just offloaded.
     const auto waited = co_await c.db.open(c.scope, reader.record().config.name, false);
     if (!waited) co_return waited.error();
   }

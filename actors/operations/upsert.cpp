@@ -313,9 +313,15 @@ reply<std::set<std::string>> find_replaced_texts(write_run& run, const point_ups
   const auto note = [&replaced](const documents::stored_document& stored) {
     if (documents::has_generated_chunks(stored)) replaced.insert(stored.id);
   };
-  auto finding = run.c.db.read_disk(run.c.scope, [&] { return visit_parents(*run.reader, ids, note); });
-  if (const auto found = co_await std::move(finding); !found) co_return found.error();
-  co_return replaced;
+  while (true) {
+    auto finding = run.c.db.read_disk(run.c.scope, [&] { return visit_parents(*run.reader, ids, note); });
+    const auto found = co_await std::move(finding);
+    if (found) co_return replaced;
+    if (found.error().reason != failure_reason::collection_offloaded || run.c.scope.deadline_ms() == 0)
+      co_return found.error();
+    // It was offloaded after it was opened. Opening it again onloads it.
+    if (const auto onloaded = co_await run.reopen(); !onloaded) co_return onloaded.error();
+  }
 }
 
 reply<void> commit_items(write_run& run, point_upsert& change) {

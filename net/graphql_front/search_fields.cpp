@@ -9,7 +9,6 @@
 #include "net/graphql_front/root_fields.hpp"
 #include "net/rest/data_request.hpp"
 #include "net/rest/search_decoders.hpp"
-#include "storage/segment/segment_format.hpp"
 
 namespace waggle::rest {
 namespace {

@@ -15,7 +15,6 @@
 #include "net/rest/search_decoders.hpp"
 #include "storage/json/point_request.hpp"
 #include "storage/json/vector_request.hpp"
-#include "storage/segment/segment_format.hpp"
 
 namespace waggle::mcp {
 namespace {

@@ -14,7 +14,6 @@
 #include "net/mcp/refusal.hpp"
 #include "net/mcp/turn.hpp"
 #include "net/rest/route_caller.hpp"
-#include "storage/segment/segment_format.hpp"
 
 namespace waggle::mcp {
 namespace {

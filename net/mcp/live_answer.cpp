@@ -6,7 +6,6 @@
 #include "base/clock.hpp"
 #include "base/text_out.hpp"
 #include "net/mcp/desk.hpp"
-#include "storage/segment/segment_format.hpp"
 
 namespace waggle::mcp {
 namespace {

@@ -1,9 +1,9 @@
 // Further names of collections. They lie in the tenant's catalog, where every route finds them.
 #include "actors/operations/collections.hpp"
+#include "actors/operations/write_run.hpp"
 #include "net/qdrant/envelope.hpp"
 #include "net/rest/front_metrics.hpp"
 #include "net/rest/route_caller.hpp"
-#include "storage/log/operation.hpp"
 
 namespace waggle::qdrant {
 namespace {

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 
-#include "actors/data/collection_summary.hpp"
 #include "base/limits.hpp"
 #include "base/text_out.hpp"
 #include "net/qdrant/index_params.hpp"

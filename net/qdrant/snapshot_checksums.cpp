@@ -1,7 +1,7 @@
 #include "net/qdrant/snapshot_checksums.hpp"
 
-#include "actors/data/collection_reader.hpp"
 #include "actors/operations/archived_snapshots.hpp"
+#include "actors/operations/point_reads.hpp"
 #include "base/checksum.hpp"
 #include "base/crypto.hpp"
 #include "net/qdrant/snapshots.hpp"

@@ -4,7 +4,6 @@
 #include "net/qdrant/index_params.hpp"
 #include "net/qdrant/members.hpp"
 #include "storage/json/schema_request.hpp"
-#include "storage/segment/segment_format.hpp"
 
 namespace waggle::qdrant {
 namespace {

@@ -12,7 +12,6 @@
 #include "storage/index/product_codes.hpp"
 #include "storage/json/collection_request.hpp"
 #include "storage/schema/on_disk_setting.hpp"
-#include "storage/segment/segment_format.hpp"
 #include "storage/text/analysis_settings.hpp"
 
 namespace waggle::rest {

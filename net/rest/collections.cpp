@@ -3,6 +3,7 @@
 
 #include "actors/operations/archived_snapshots.hpp"
 #include "actors/operations/collections.hpp"
+#include "actors/protocol/write_command.hpp"
 #include "base/limits.hpp"
 #include "net/rest/collection_calls.hpp"
 #include "net/rest/handlers.hpp"
@@ -10,7 +11,6 @@
 #include "storage/apply/write_outcome.hpp"
 #include "storage/index/encoding.hpp"
 #include "storage/json/collection_request.hpp"
-#include "storage/log/operation.hpp"
 #include "storage/schema/collection_schema.hpp"
 #include "storage/schema/on_disk_setting.hpp"
 #include "storage/text/analysis_settings.hpp"

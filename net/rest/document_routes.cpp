@@ -15,7 +15,6 @@
 #include "net/rest/data_request.hpp"
 #include "net/rest/document_puts.hpp"
 #include "net/rest/item_report.hpp"
-#include "storage/segment/segment_format.hpp"
 
 namespace waggle::rest {
 namespace {

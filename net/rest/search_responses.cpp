@@ -5,7 +5,6 @@
 #include "net/rest/item_report.hpp"
 #include "net/rest/search_decoders.hpp"
 #include "net/rest/shapes.hpp"
-#include "storage/segment/segment_format.hpp"
 
 namespace waggle::rest {
 namespace {

@@ -12,7 +12,6 @@
 #include "storage/json/schema_request.hpp"
 #include "storage/json/vector_request.hpp"
 #include "storage/schema/collection_schema.hpp"
-#include "storage/segment/segment_format.hpp"
 
 namespace waggle::rest {
 

@@ -36,7 +36,7 @@ def test_boost_has_the_name_of_this_release(tmp_path, offered, installed, chosen
     lists = REPOSITORY / "tools/dev/packages"
     names = subprocess.check_output([lists / "resolve.sh", lists / "build.txt"], env=environment, text=True).split()
     assert {name for name in names if "boost" in name} == {
-        f"libboost{part}{chosen}-dev" for part in ("", "-json", "-context", "-system")
+        f"libboost{part}{chosen}-dev" for part in ("", "-json", "-context", "-system", "-url")
     }
 
 

@@ -42,6 +42,8 @@ DATA_FOLDERS = (
     "net/vectorizer/",
 )
 SEE_THE_NODE = {
+    "actors/cypher/graph_migration.cpp": "is a service of the node, and no handler",
+    "actors/cypher/graph_migration.hpp": "likewise",
     "net/mcp/tools.cpp": "admits tool calls at the quota ledger",
     "net/qdrant/service.cpp": "describes the cluster",
     "net/qdrant/shards.cpp": "describes the placement of shards",

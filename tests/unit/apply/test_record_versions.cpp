@@ -45,7 +45,7 @@ TEST_CASE("record versions: only an entry from after finalization makes a record
       // Its proposer has not heard of the finalization yet.
       {log_index(3), encoded_before_finalization(set_ttl)},
       {log_index(4), encode_entry(entry(owner(1), collection_id(1), set_ttl_op{90}))}};
-  const std::vector<std::pair<int, int>> expected{{3, 2}, {11, 2}, {3, 3}, {11, 7}};
+  const std::vector<std::pair<int, int>> expected{{3, 2}, {11, 2}, {4, 3}, {11, 7}};
   for (const bool apart : {false, true}) {
     machine_world singly(apart);
     std::vector<committed_entry> so_far;

@@ -1,6 +1,7 @@
 #include "control_plane.hpp"
 
 #include "actors/cluster/group_changes.hpp"
+#include "cluster/control/control_voters.hpp"
 #include "storage/apply/home_group.hpp"
 #include "storage/log/entry_codec.hpp"
 
@@ -50,7 +51,11 @@ cluster_view control_plane::view_of(const controller& one) const {
   now.groups.push_back({.leads = &one == leader_.get()});
   for (const auto& m : wanted_) {
     now.nodes[m->id()].reachable = true;
-    now.groups.front().members.push_back({m->id(), true});
+    // Group 0 is not simulated here, so it must need no change.
+    auto& control = now.groups.front().members;
+    const bool votes = control.size() < control_voters_max;
+    control.push_back({m->id(), votes});
+    control.back().stands_by = !votes;
   }
   for (const auto group : layout_.used) {
     const member* source = one.node ? one.node : wanted_.front().get();

@@ -372,7 +372,7 @@ TEST_CASE("what a node refuses to start with") {
   refused("cluster: {enabled: true}\naudit: {enabled: false}", "can't be false in multi-tenant mode");
   refused("hub: {inbound: {allow_literal_true: true}}", "needs hub.inbound.allowed_peers");
   refused("hub: {api_url: 'http://hub.example'}", "needs hub.allow_plain_http");
-  refused("hub: {api_url: 'ftp://hub.example'}", "must begin with https://");
+  refused("hub: {api_url: 'ftp://hub.example'}", "must begin with http:// or https://");
   refused("hub: {api_url: 'http://127.0.0.1@hub.example/'}", "must not hold a user name");
   refused("hub: {api_url: 'http://127.0.0.1.hub.example/'}", "needs hub.allow_plain_http");
   refused("server: {tls: {enabled: true}}", "1 server.tls.enabled: needs server.tls.cert_path");

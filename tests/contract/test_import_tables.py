@@ -196,6 +196,18 @@ def test_another_encoding_must_be_named(importer, encoding, text):
     assert importer.payloads() == {"a": {"content": text}}
 
 
+def test_a_refusal_names_excels_encoding_and_no_guess(importer):
+    said = importer.refusal("t.csv", "id,text\na,it\u2019s 5 €\n".encode("cp1252"))
+    assert "--encoding cp1252" in said
+    assert "MAC" not in said
+
+
+@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16", "utf-32"])
+def test_a_byte_order_mark_wins_over_the_option(importer, encoding):
+    importer.load("t.csv", "id,text\na,Café Łódź\n".encode(encoding), "--encoding", "cp1252")
+    assert importer.payloads() == {"a": {"content": "Café Łódź"}}
+
+
 def test_utf16_without_a_mark_must_be_named(importer):
     table = TABLE.encode("utf-16-be")
     assert "--encoding" in importer.refusal("t.csv", table, code=2)
@@ -205,7 +217,7 @@ def test_utf16_without_a_mark_must_be_named(importer):
 
 def test_a_damaged_byte_in_utf8_costs_only_its_record(importer):
     table = "id,text\na,café\n".encode() + b"b,\xff\xe9 \xe8\n"
-    assert "is not UTF-8" in importer.load("t.csv", table, "--allow-rejects")
+    assert "bytes that the file's encoding lacks" in importer.load("t.csv", table, "--allow-rejects")
     assert importer.payloads() == {"a": {"content": "café"}}
 
 
@@ -238,7 +250,7 @@ def test_it_says_what_it_understood(importer):
     *understood, result = importer.run("t.csv").splitlines()
     assert understood == dry.splitlines()[:-1]
     assert understood == [
-        "format      csv, separated by ';', decimal commas, UTF-16",
+        "format      csv, separated by ';', decimal commas, UTF-16LE",
         "id          'id'",
         "vector      'v0' to 'v2', dimension 3",
         "text        'text'",

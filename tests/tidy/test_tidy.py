@@ -95,7 +95,7 @@ DOORS = {
     r"roaring/": ["storage/payload/row_bitmap.cpp"],
     r"hwy/": ["storage/index/"],
     r"faiss/": ["storage/index/"],
-    r"unicode/": ["storage/text/", "subprojects/graph_query/graph_query/values/unicode.cpp", "subprojects/graph_query/graph_query/temporal/zone_rules.cpp",
+    r"unicode/": ["storage/text/", "tools/wagglectl/import/text_decoder.cpp", "subprojects/graph_query/graph_query/values/unicode.cpp", "subprojects/graph_query/graph_query/temporal/zone_rules.cpp",
                   "subprojects/graph_query/graph_query/functions/apoc_dates.cpp"],
     r"boost/url": ["subprojects/base/base/url.cpp"],
     r"pugixml": ["net/objects/bucket.cpp"],

@@ -14,9 +14,9 @@ import_readers_lib = static_library('wagglectl_import_readers',
   custom_target(kwargs: core_unit, output: 'import_notations.unity.cpp', input: [
     'import/column_notations.cpp', 'import/date_notations.cpp', 'import/json_columns.cpp', 'import/json_scanner.cpp',
     'import/sparse_matrix.cpp', 'import/vector_notations.cpp', 'import/word_vector_reader.cpp']),
-  include_directories: root_inc, dependencies: [base_dep, uchardet_dep])
+  include_directories: root_inc, dependencies: [base_dep, icu_dep, uchardet_dep])
 import_readers_dep = declare_dependency(link_with: import_readers_lib, include_directories: root_inc,
-  dependencies: [base_dep, uchardet_dep])
+  dependencies: [base_dep, icu_dep, uchardet_dep])
 # Opening them needs libraries that the node and the fuzzers do without.
 import_file_deps = [import_readers_dep, hdf5_dep, zip_dep, zlib_dep, zstd_dep]
 import_files_lib = static_library('wagglectl_import_files',

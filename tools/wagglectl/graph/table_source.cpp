@@ -263,7 +263,9 @@ class table_source final : public graph_source {
     const std::size_t width = std::min(row.size(), fields.size());
     for (std::size_t i = 0; i < width; ++i) {
       const auto cell = row.text(i);
-      if (!is_utf8(cell)) return reject("its cell " + in_quotes(fields[i].name) + " is not UTF-8; see --encoding");
+      if (!is_utf8(cell))
+        return reject("its cell " + in_quotes(fields[i].name) +
+                      " has bytes that the file's encoding lacks; see --encoding");
       if (dialect_.syntax.delimiter == '\t' && row.quoted(i) &&
           cell.find('\t', cell.find('\n')) != std::string_view::npos)
         warn("a quoted cell has line breaks and tabs, so a stray quote may have joined rows; see --no-quotes");

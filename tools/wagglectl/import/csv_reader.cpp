@@ -300,7 +300,7 @@ read_event csv_reader::read(import_record& out) {
   const std::size_t width = std::min(row.size(), columns_.size());
   for (std::size_t i = 0; i < width; ++i) {
     const auto cell = row.text(i);
-    if (!is_utf8(cell)) return reject("its cell " + in_quotes(columns_[i].name) + " is not UTF-8; see --encoding");
+    if (!is_utf8(cell)) return reject("its cell " + in_quotes(columns_[i].name) + " has bytes that the file's encoding lacks; see --encoding");
     if (dialect_.syntax.delimiter == '\t' && row.quoted(i) && cell.find('\t', cell.find('\n')) != cell.npos)
       warn("a quoted cell has line breaks and tabs, so a stray quote may have joined rows; --no-quotes reads quotes as characters");
     if (columns_[i].role == column_role::id) out.id = trimmed(cell);

@@ -1,6 +1,7 @@
 #include "tools/wagglectl/import/text_decoder.hpp"
 
 #include <uchardet/uchardet.h>
+#include <unicode/ucnv.h>
 
 #include <algorithm>
 #include <cstdint>
@@ -51,8 +52,12 @@ result<void> text_decoder::open(const std::string& encoding) {
   const auto line_end = narrow.find_first_of("\r\n");
   const auto behind = narrow.find_first_not_of('\r', line_end);
   cr_ends_lines_ = behind != std::string::npos && narrow[line_end] == '\r' && narrow[behind] != '\n';
+  UErrorCode status = U_ZERO_ERROR;
+  const char* marked = ucnv_detectUnicodeSignature(head->data(), static_cast<int>(head->size()), nullptr, &status);
+  // A byte order mark wins over --encoding, as in browsers. That of UTF-7 is ordinary ASCII.
+  if (marked != nullptr && std::string_view(marked) != "UTF-7") return use(marked);
   if (!encoding.empty()) return use(encoding);
-  if (narrow.size() >= head->size() / 8 * 7 || (decide() && unit_bytes_ > 1)) return {};
+  if (narrow.size() >= head->size() / 8 * 7) return {};
   return failure(ec::validation_error,
                  "it is not text, or lacks a byte order mark; name its --format, or an --encoding such as utf-16le");
 }
@@ -64,14 +69,12 @@ result<void> text_decoder::decide() {
   const auto first = std::ranges::find_if(*ahead, beyond_ascii);
   const std::string_view run(first, std::find_if_not(first, ahead->end(), beyond_ascii));
   const auto guess = !run.empty() && is_utf8(run) ? "UTF-8" : guess_encoding(*ahead);
-  if (guess == "ASCII") return use("UTF-8");
-  if (guess.starts_with("UTF-")) return use(guess);
+  if (guess == "ASCII" || guess == "UTF-8") return use("UTF-8");
   if (guess == "WINDOWS-1252" || guess == "ISO-8859-1") return use("Windows-1252");
-  // uchardet does not say how sure it is, and its other answers are often wrong on short texts.
+  // uchardet's other answers are too often wrong to be obeyed or shown.
   return failure(ec::validation_error,
-                 "The text is not UTF-8" + (guess.empty() ? "" : " and may be " + guess) +
-                     "; name its encoding with --encoding, such as cp1252 (Western European), cp1250 (Central "
-                     "European), cp1251, shift_jis or gb18030");
+                 "The text is not UTF-8, and its encoding is unclear. Excel on Western Windows saves cp1252: add "
+                 "--encoding cp1252, or another such as cp1250 (Central European), cp1251, shift_jis or gb18030");
 }
 
 result<void> text_decoder::convert_more() {

@@ -99,6 +99,18 @@ def test_a_removed_key_is_refused_with_what_to_do(problems):
     assert "service" in said["hub.signing.required"]
 
 
+def test_another_setting_is_no_suggestion(problems):
+    said = problems({"hub.usage.retain_days": 1, "hub.cache.negative_ttl_seconds": 1}, "--check-config")
+    assert [message.partition(",")[0] for message in said.values()] == ["unknown key; remove it"] * 2
+
+
+def test_a_path_takes_only_its_own_placeholders(problems):
+    paths = {"report_usage": "POST /{collection_id}", "ship_logs": "POST /{user_id}", "get_user": "GET /{user_id}"}
+    said = problems({f"hub.paths.{name}": path for name, path in paths.items()}, "--check-config")
+    assert set(said) == {"hub.paths.report_usage", "hub.paths.ship_logs"}
+    assert all("placeholder" in message for message in said.values())
+
+
 @pytest.mark.parametrize("value", ["{a: 1}", "[[1]]", "nonsense", "1.5"])
 def test_an_ill_typed_value_is_refused(problems, value):
     texts = ("text", "secret") if value in ("nonsense", "1.5") else ()

@@ -65,7 +65,7 @@ const key_spec* find_secret_of_file(std::string_view path) {
 
 std::string nearest_config_path(std::string_view path) {
   if (path.size() > 128) return {};
-  const std::size_t near = std::max<std::size_t>(2, path.size() / 4);
+  constexpr std::size_t near = 2;  // more edits turn one setting into another
   std::string best;
   std::size_t best_distance = near + 1;
   for (const auto& name : index().names)
@@ -73,6 +73,8 @@ std::string nearest_config_path(std::string_view path) {
   // "port" is two edits from "bolt", but means server.port.
   const bool is_bare = path.find('.') == std::string_view::npos;
   if (!best.empty() && (!is_bare || best_distance < 2)) return best;
+  // In a section that exists, the same word elsewhere is another setting.
+  if (!is_bare && is_config_section(path.substr(0, path.rfind('.')))) return best;
   for (const auto& name : index().names)
     if (last_part(name) == last_part(path)) return name;
   return best;

@@ -33,6 +33,7 @@ class rule_checker {
     check_cluster_mode();
     check_hub_trust();
     check_hub_protocol();
+    check_hub_paths();
     check_tls();
     check_data_dir();
     check_numbers();
@@ -223,6 +224,18 @@ class rule_checker {
     if (c_.flag("hub.logs.enabled")) refuse("hub.logs.enabled", "can't be true with hub.protocol: sdk, which has no operation log");
     if (c_.text("hub.service_name") != "vectorizer" && c_.text("hub.service_name") != "nexus")
       refuse("hub.service_name", "must be vectorizer or nexus with hub.protocol: sdk");
+  }
+
+  /// A placeholder that the node does not fill in would be sent as it is.
+  void check_hub_paths() {
+    for (const std::string name : {"validate_key", "get_user", "get_quota", "check_quota", "report_usage", "ship_logs", "manage_keys"}) {
+      const bool has_user = name != "validate_key" && name != "ship_logs" && name != "manage_keys";
+      auto path = c_.text("hub.paths." + name);
+      for (const std::string_view known : {"{service}", has_user ? "{user_id}" : ""})
+        if (const auto at = path.find(known); at != path.npos) path.erase(at, known.size());
+      if (path.find_first_of("{}") != path.npos)
+        refuse("hub.paths." + name, std::string("has a placeholder that is not filled in; it takes {service}") + (has_user ? " and {user_id}, once each" : ", once"));
+    }
   }
 
   void check_hub_trust() {

@@ -72,6 +72,12 @@ result<void> key_changes::may_give(const principal& by, const wanted_grant& gran
   return may_grant(by, grant, book_.policy().read_write_manages_collections);
 }
 
+boost::asio::awaitable<result<void>> key_changes::end_if_orphaned(const principal& by, std::string id) {
+  if (by.kind != principal_kind::local_key || book_.find_key(by.key_id)) co_return result<void>();
+  const auto done = co_await revoke(by, std::move(id));
+  co_return done ? failure(ec::auth_invalid_key) : done.error();
+}
+
 boost::asio::awaitable<result<made_key>> key_changes::create(const principal& by, key_request wanted) {
   if (auto may = may_give(by, wanted.grant); !may) co_return may.error();
   const auto tenant = tenant_for(by, wanted.tenant);
@@ -83,10 +89,10 @@ boost::asio::awaitable<result<made_key>> key_changes::create(const principal& by
   for (const auto& key : all) {
     if (key->record.tenant != *tenant) continue;
     const bool replaced = !key->record.rotated_to.empty() && key->record.grace_until <= now_s();
-    if (replaced && keys_created_by(all, *key).empty())  // else it links them to its own creator
-      changes.push_back(erase_record_op{std::string(keys_space), key->id});
-    else
+    if (!replaced)
       ++of_tenant;
+    else if (keys_created_by(all, *key).empty())  // else it stays, so that they can be revoked through it
+      changes.push_back(erase_record_op{std::string(keys_space), key->id});
   }
   if (of_tenant >= limits::local_keys_per_tenant_max) co_return failure(ec::conflict, "The limit of " + std::to_string(limits::local_keys_per_tenant_max) + " keys is reached; revoke unused keys");
   const auto fresh = make_local_key();
@@ -107,11 +113,7 @@ boost::asio::awaitable<result<made_key>> key_changes::create(const principal& by
   if (auto done = co_await records_.write(std::move(changes), true); !done) co_return done.error();
   auto key = book_.find_key(fresh.id);
   if (!key) co_return failure(ec::key_not_found);  // revoked already
-  // The creator's revocation may have entered the log first, and missed the new key.
-  if (by.kind == principal_kind::local_key && !book_.find_key(by.key_id)) {
-    if (auto done = co_await revoke(by, fresh.id); !done) co_return done.error();
-    co_return failure(ec::auth_invalid_key);
-  }
+  if (auto kept = co_await end_if_orphaned(by, fresh.id); !kept) co_return kept.error();
   co_return made_key{fresh.text, std::move(key)};
 }
 
@@ -142,19 +144,26 @@ boost::asio::awaitable<result<rotated_key>> key_changes::rotate(const principal&
   record.digest = fresh.digest;
   if (old.scope == account_scope::node_operator) record.scope = scope_of_new_account(book_, by, old.tenant);
   record.created_at = now_s();
+  // A key that rotates learns the new secret, so the replacement descends from it.
+  const auto rotator = book_.find_key(by.key_id);
+  if (rotator && rotator->record.tenant == old.tenant) record.user_id = rotator->id;
   old.rotated_to = fresh.id;
   old.grace_until = record.created_at + rotation_grace_s_;
   std::vector<operation> changes;
   changes.push_back(put_key(fresh.id, record, 0));
   changes.push_back(put_key(id, old, (*key)->version));
-  for (const auto& created : keys_created_by(book_.keys(), **key)) changes.push_back(with_creator(*created, fresh.id));
+  // A descendant that rotates its ancestor would become its own, and escape every revocation.
+  const auto all = book_.keys();
+  if (std::ranges::count(descendants_of(all, {*key}, by.key_id), by.key_id, &live_key::id) == 0)
+    for (const auto& created : keys_created_by(all, **key)) changes.push_back(with_creator(*created, fresh.id));
   if (auto done = co_await records_.write(std::move(changes), true); !done) co_return changed_meanwhile(done.error());
   auto live = book_.find_key(fresh.id);
   if (!live) co_return failure(ec::key_not_found);
+  if (auto kept = co_await end_if_orphaned(by, fresh.id); !kept) co_return kept.error();
   co_return rotated_key{{fresh.text, std::move(live)}, old.grace_until};
 }
 
-boost::asio::awaitable<result<void>> key_changes::revoke(const principal& by, std::string id) {
+boost::asio::awaitable<result<std::vector<live_key_ptr>>> key_changes::revoke(const principal& by, std::string id) {
   const auto key = find(by, id);
   if (!key) co_return key.error();
   std::vector<live_key_ptr> revoked{*key};
@@ -169,7 +178,10 @@ boost::asio::awaitable<result<void>> key_changes::revoke(const principal& by, st
         revoked.push_back(one);
       }
     }
-    if (changes.empty()) co_return result<void>();
+    if (changes.empty()) co_return revoked;
+    for (const auto& one : revoked)
+      if (one->id != by.key_id && !may_give(by, one->record.grant))
+        co_return failure(ec::forbidden, "The caller cannot revoke key " + one->id + ", which has rights that the caller lacks; use a credential that has them");
     constexpr bool grows = false;  // a full disk keeps no key alive
     auto writing = records_.write(std::exchange(changes, {}), grows);
     if (auto done = co_await std::move(writing); !done) co_return changed_meanwhile(done.error());

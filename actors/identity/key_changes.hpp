@@ -43,12 +43,15 @@ class key_changes {
   /// A new key with the same rights; the old one works until the grace is over. CONFLICT: it is being replaced already.
   boost::asio::awaitable<result<rotated_key>> rotate(const principal& by, std::string id);
   /// With the keys that descend from it, but for the caller's and its descendants. Effective everywhere when answered.
-  boost::asio::awaitable<result<void>> revoke(const principal& by, std::string id);
+  /// Returns them all, this one first. FORBIDDEN: one of them has a right that `by` lacks.
+  boost::asio::awaitable<result<std::vector<live_key_ptr>>> revoke(const principal& by, std::string id);
 
  private:
   bool sees(const principal& by, const key_record& key) const;
   result<std::optional<tenant_id>> tenant_for(const principal& by, const std::optional<tenant_id>& wanted) const;
   result<void> may_give(const principal& by, const wanted_grant& grant) const;
+  /// Revokes the key `id` that `by` has just made, if the revocation of `by` entered the log first and so missed it.
+  boost::asio::awaitable<result<void>> end_if_orphaned(const principal& by, std::string id);
   std::int64_t now_s() const { return time_.unix_ms() / 1000; }
 
   const identity_book& book_;

@@ -120,7 +120,13 @@ answer auth_revoke_key(identity_context& c) {
   if (!c.identity) co_return no_local_identity();
   const auto done = co_await c.identity->keys().revoke(*c.who, c.scope.path_value(0));
   if (!done) co_return done.error();
-  co_return json_response(R"({"status":"ok","message":"The key is revoked"})");
+  std::string out;
+  json_writer w(out);
+  w.begin_object().member("status", "ok").member("message", "The key is revoked").key("also_revoked").begin_array();
+  for (std::size_t i = 1; i < done->size(); ++i)
+    w.begin_object().member("id", (*done)[i]->id).member("name", (*done)[i]->record.name).end_object();
+  w.end_array().end_object();
+  co_return json_response(std::move(out));
 }
 
 }  // namespace waggle::rest

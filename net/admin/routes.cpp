@@ -18,7 +18,7 @@ constinit const route_group<identity_context> identity_routes = {
     {"GET", "/auth/keys", needs::tenant_admin, "auth.keys.list", auth_list_keys, "List API keys, without their secrets", ""},
     {"GET", "/auth/keys/{id}/usage", needs::tenant_admin, "auth.keys.list", auth_key_usage, "Show an API key's uses per day", ""},
     {"PUT", "/auth/keys/{id}/permissions", needs::tenant_admin, "auth.keys.update", auth_change_key, "Change an API key's permissions", R"({"permissions":["read"]})"},
-    {"DELETE", "/auth/keys/{id}", needs::tenant_admin, "auth.keys.revoke", auth_revoke_key, "Revoke an API key immediately", ""},
+    {"DELETE", "/auth/keys/{id}", needs::tenant_admin, "auth.keys.revoke", auth_revoke_key, "Revoke an API key and those that it created", ""},
     {"POST", "/auth/keys/{id}/rotate", needs::tenant_admin, "auth.keys.rotate", auth_rotate_key, "Rotate an API key", ""},
     {"POST", "/auth/users", needs::node_operator, "auth.users.create", auth_create_user, "Create a user", R"({"username":"annie","password":"a long password","roles":["User"]})"},
     {"GET", "/auth/users", needs::node_operator, "auth.users.list", auth_list_users, "List users", ""},

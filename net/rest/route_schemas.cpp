@@ -250,7 +250,7 @@ constexpr route_schema schemas[] = {
     {"GET /auth/keys", "{keys: [Key]}", "", ""},
     {"GET /auth/keys/{id}/usage", "{key: Key, buckets: [{date: string, count: integer}], window_total: integer}", "", "window?: integer"},
     {"PUT /auth/keys/{id}/permissions", "Key", "{permissions?: [string], allowed_functions?: [string] | null, scopes?: [{collection: string, permissions?: [string]}] | null}", ""},
-    {"DELETE /auth/keys/{id}", "Done", "", ""},
+    {"DELETE /auth/keys/{id}", "{status: string, message: string, also_revoked: [{id: string, name: string}]}", "", ""},
     {"POST /auth/keys/{id}/rotate", "{old_key_id: string, new_key_id: string, new_token: string, grace_until: integer}", "", ""},
     {"GET /auth/unsettled", "{accounts: [{kind: string, id: string, name: string, permissions: [string], created_at: integer, state: string}]}", "", ""},
     {"PUT /auth/keys/{id}/owner", "{operator: boolean, tenant_id: string | null}", "{operator?: boolean, tenant_id?: string}", ""},

@@ -4,6 +4,8 @@ import concurrent.futures
 
 import pytest
 
+from operator_commands import wagglectl
+
 
 @pytest.fixture
 def keys(world):
@@ -58,6 +60,37 @@ def test_rotation_hands_descendants_to_the_replacement(world, keys):
     assert listed(world, keys) == {"unrelated", "parent", "replacement", "grandchild"}
     revoke(world.root(), keys["parent"])
     assert listed(world, keys) == {"unrelated"}
+
+
+@pytest.mark.parametrize("rotated", ["parent", "unrelated"])
+def test_a_leaked_key_lives_on_in_no_replacement(world, keys, rotated):
+    keys["replacement"] = rotate(world.client(keys["parent"]["api_key"]), keys[rotated])
+    revoke(world.root(), keys["parent"])
+    assert listed(world, keys) == {"unrelated"}
+
+
+def test_a_key_does_not_escape_by_rotating_its_creator(world, keys):
+    keys["replacement"] = rotate(world.client(keys["grandchild"]["api_key"]), keys["child"])
+    revoke(world.root(), keys["parent"])
+    assert listed(world, keys) == {"unrelated"}
+
+
+def test_the_command_names_what_it_revokes(world, keys):
+    done = wagglectl(world.node, world.token(), "keys", "revoke", keys["parent"]["id"])
+    assert {name for name, key in keys.items() if key["id"] in done.stdout} == {"parent", "child", "grandchild"}
+
+
+def test_a_key_revokes_none_with_more_rights(world, keys):
+    manager = world.key(permissions=["read", "manage_api_keys"])
+    client = world.client(manager["api_key"])
+    assert client.delete(f"/auth/keys/{keys['parent']['id']}").code == "FORBIDDEN"
+    assert listed(world, keys) == set(keys)
+    revoke(client, world.key(permissions=["read"]))
+    revoke(client, manager)
+
+
+def test_a_reader_is_told_which_permission_manages_keys(world):
+    assert "manage_api_keys" in wagglectl(world.node, world.key()["api_key"], "keys", "create", "more").stderr
 
 
 def test_a_key_that_is_created_during_the_revocation_goes_too(world):

@@ -30,7 +30,7 @@ command_failure failure_of(const http_response& response) {
   else if (status == 401)
     why.remedy = "give a valid credential with --token-file or WAGGLE_TOKEN";
   else if (status == 403 && root["required"].present() && root["required"].to_text() == R"(["ADMIN"])")
-    why.remedy = "use an admin key; commands for the node or the cluster need an operator's, not a tenant's";
+    why.remedy = "use an admin key, or one with the command's own permission (manage_api_keys, manage_users, view_logs); commands for the node or the cluster need an operator's, not a tenant's";
   else if (status == 403)
     why.remedy = "use a credential that has this permission";
   else if (status == 507)

@@ -254,7 +254,7 @@ struct command_line {
         ->transform(as_seconds())->check(CLI::PositiveNumber);
     c->add_option("--kind", key.kind, "Type of the key (default api)")->check(CLI::IsMember({"api", "mcp"}));
     keys_list = keys->add_subcommand("list", "List API keys without their secrets");
-    keys_revoke = keys->add_subcommand("revoke", "Revoke a key immediately");
+    keys_revoke = keys->add_subcommand("revoke", "Revoke a key immediately, with the keys that it created");
     keys_revoke->add_option("id", key_id, "Id of the key")->required();
     keys_rotate = keys->add_subcommand("rotate", "Replace a key; the old key stays valid for a grace period");
     keys_rotate->add_option("id", key_id, "Id of the key")->required();

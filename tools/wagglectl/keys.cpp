@@ -96,17 +96,23 @@ outcome<exit_code> run_keys_list(command_context& context) {
 outcome<exit_code> run_keys_revoke(command_context& context, const std::string& id) {
   const auto stake = "key '" + printable(id) + "'";
   if (context.global.dry_run) {
-    context.io.out << "would revoke " << stake << '\n';
+    context.io.out << "would revoke " << stake << " and the keys that it created\n";
     return exit_code::ok;
   }
-  if (auto agreed = confirm(context.io, "Revoke " + stake, context.global.yes); !agreed) return agreed.error();
+  if (auto agreed = confirm(context.io, "Revoke " + stake + " and the keys that it created", context.global.yes); !agreed) return agreed.error();
   auto api = context.api();
   auto root = api.del(key_target(id));
   if (!root) return root.error();
-  if (context.json())
+  if (context.json()) {
     context.io.out << root->to_text() << '\n';
-  else
-    context.io.out << "revoked " << stake << '\n';
+    return exit_code::ok;
+  }
+  context.io.out << "revoked " << stake << '\n';
+  if (const auto others = (*root)["also_revoked"]; others.is_array())
+    for (const auto item : others.as_array()) {
+      const json_value key(item);
+      context.io.out << "revoked key '" << shown_text(key["id"]) << "' (" << shown_text(key["name"]) << "), which descends from it\n";
+    }
   return exit_code::ok;
 }
 

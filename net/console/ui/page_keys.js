@@ -79,7 +79,7 @@ function keyActions({ api, who }, key, refresh) {
   const askRotate = () =>
     confirmAction({ title: "Rotate this key?", consequence: `${key.name} is replaced, and stops working after a grace period.${own}`, verb: "Rotate key", action: rotate });
   const askRevoke = () =>
-    confirmAction({ title: "Revoke this key?", consequence: `${key.name} stops working at once.${own}`, verb: "Revoke key", action: revoke });
+    confirmAction({ title: "Revoke this key?", consequence: `${key.name} stops working at once, and so do the keys that it created.${own}`, verb: "Revoke key", action: revoke });
   return [
     who.may("T", "auth.keys.rotate") && key.rotation_status === "active" && rowButton("Rotate", key.name, askRotate),
     who.may("T", "auth.keys.revoke") && rowButton("Revoke", key.name, askRevoke, "danger"),

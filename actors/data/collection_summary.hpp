@@ -10,7 +10,8 @@ namespace waggle {
 /// A collection's shape for listings.
 struct collection_summary {
   collection_record record;
-  shard_counters counters;  ///< summed over the shards; points that have ended are not counted, their bytes are until they are deleted
+  shard_counters counters;  ///< summed over the shards; points that have ended are not counted, their bytes are until
+                            ///< they are deleted
   std::vector<std::uint64_t> shard_points;  ///< of each shard
   std::uint64_t index_bytes = 0;
   std::uint64_t sealed_points = 0;  ///< in segment files that stay as they are, of those that are awake
@@ -23,7 +24,8 @@ struct collection_summary {
   std::uint64_t build_errors = 0;  ///< failed tries of that build
   /// Share of the points in memory that have reached segment files; 1 when nothing is being built.
   double progress() const {
-    return !indexing || awake_points == 0 ? 1.0 : static_cast<double>(sealed_points) / static_cast<double>(awake_points);
+    return !indexing || awake_points == 0 ? 1.0
+                                          : static_cast<double>(sealed_points) / static_cast<double>(awake_points);
   }
 };
 

@@ -23,9 +23,9 @@ class view_cell {
     build_runs = runs;
     changed.notify();
   }
-  std::atomic<bool> indexing{false};  ///< a segment is being built
+  std::atomic<bool> indexing{false};    ///< a segment is being built
   std::atomic<bool> build_runs{false};  ///< and has a thread, for which it may have to wait behind other shards
-  std::atomic<bool> degraded{false};  ///< part of the data can't be served
+  std::atomic<bool> degraded{false};    ///< part of the data can't be served
   /// Unix ms; 0 = not since the rows were loaded. A build is everything from the first segment due to none due.
   std::atomic<std::int64_t> build_began_ms{0}, build_ended_ms{0}, changed_ms{0};
   std::atomic<std::uint32_t> build_errors{0};  ///< failed tries of that build

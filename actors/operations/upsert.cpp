@@ -117,11 +117,14 @@ text_rows text_rows_of(point_upsert& change) {
   return found;
 }
 
-/// Of the first vector that is given.
+/// Of the first vector that is given and not empty; 0 if all are.
 std::optional<std::size_t> given_dimension(const point_upsert& change) {
-  for (const auto& item : change.items)
-    if (const auto* p = std::get_if<point>(&item)) return p->vector.size();
-  return std::nullopt;
+  std::optional<std::size_t> dimension;
+  for (const auto& item : change.items) {
+    if (const auto* p = std::get_if<point>(&item)) dimension = p->vector.size();
+    if (dimension.value_or(0) > 0) break;
+  }
+  return dimension;
 }
 
 /// Texts that get no model need no dimension, except on the compatibility routes: Vectorizer's SDKs reject 0.

@@ -45,7 +45,12 @@ reply<opened_collection> open_or_create(context& c, std::string name, std::vecto
   opened_collection opened;
   auto reader = co_await c.db.open(c.scope, name, false);
   if (!reader) {
-    if (reader.error().code != ec::collection_not_found || !may_create(c)) co_return reader.error();
+    if (reader.error().code != ec::collection_not_found) co_return reader.error();
+    if (!may_create(c)) {
+      auto missing = reader.error();
+      missing.message += ", and this key may not create collections; create it with one that may";
+      co_return missing;
+    }
     auto valid = collection_name::parse(name);
     if (!valid || std::ranges::any_of(coming, [](const point* p) { return !p->named.empty(); })) co_return reader.error();  // they have to be declared
     auto config = default_config(c, valid->str(), own_dimension);

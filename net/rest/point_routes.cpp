@@ -33,9 +33,10 @@ void write_point_results(call_context& scope, json_writer& w, const ops::write_r
 std::string write_upserted(call_context& scope, const finished_write& finished, double seconds) {
   const auto& done = finished.done;
   const auto failed = done.items.size() - std::ranges::count(done.items, ec::ok, &ops::batch_item::code);
+  const std::string_view shortfall = failed < done.items.size() ? "partial" : "failed";
   std::string out;
   json_writer w(out);
-  w.begin_object().member("status", failed == 0 ? "acknowledged" : "partial").member("operation_id", done.operation_id);
+  w.begin_object().member("status", failed == 0 ? "acknowledged" : shortfall).member("operation_id", done.operation_id);
   w.member("inserted", done.inserted).member("updated", done.updated).member("collection", finished.collection);
   w.key("result").begin_object().member("status", "completed").member("operation_id", done.operation_id).end_object();
   if (finished.given_ids) {

@@ -76,10 +76,16 @@ struct object_place {
 result<void> check_object(json_value object, const request_shape& shape, const object_place& place);
 
 result<void> check_items(json_value list, const request_shape& shape, const member_path* path) {
+  std::size_t index = 0;
   for (const auto item : list.as_array()) {
     end_slice_if_over();
-    if (!item.is_object()) continue;
-    if (auto checked = check_object(json_value(item), shape, {path, {}, true}); !checked) return checked;
+    const auto checked = item.is_object() ? check_object(json_value(item), shape, {path, {}, true}) : result<void>();
+    if (!checked) {
+      auto why = checked.error();
+      if (list.size() > 1) why.message += " (in " + path->text() + "[" + std::to_string(index) + "])";
+      return why;
+    }
+    ++index;
   }
   return {};
 }

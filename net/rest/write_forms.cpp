@@ -96,7 +96,7 @@ result<void> add_point(const json_value& json, const write_settings& settings, o
     if (!json[option].missing()) return failure::validation(option, "applies only to a `text` without a vector");
   auto p = read_vector_item(json, settings);
   if (!p && detail_of(p.error(), "field") == "embedding" && json["embedding"].missing())
-    return failure::validation("embedding", "is required: give the point a `vector` or a `text`");
+    return failure::validation("vector", "is required unless the point has a `text`");
   if (!p) return p.error();
   if (has_text(json)) {
     if (auto added = add_content(json, settings, *p); !added) return added;

@@ -22,6 +22,10 @@ def test_commands_refuse_an_unknown_tenant_and_leave_no_trace(tenants):
     assert tenants.root().ok("GET", f"/hub/tenant/{typo}/exists") == {"tenant_id": typo, "exists": False}
 
 
+def test_a_backup_without_a_tenant_names_its_option(tenants):
+    assert "`backup` takes --user UUID" in wagglectl(tenants.node, tenants.token(), "backup", "create", "daily").stderr
+
+
 def test_scripts_can_still_prepare_a_new_tenant(tenants, tmp_path):
     known, token = new_tenant(), tenants.token()
     tenants.root().ok("POST", f"/collections?user_id={known}", {"name": "docs", "dimension": 2})

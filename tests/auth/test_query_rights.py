@@ -34,3 +34,19 @@ def test_each_query_of_a_batch_needs_the_function_of_its_kind(tenants):
         (["search_hybrid"], [None, refused, None]),
     ):
         assert [row.get("code") for row in send("batch_search", *more).json()["results"]] == codes
+
+
+def test_a_key_that_may_not_create_a_collection_is_told_so(tenants):
+    owner = tenants.key_client(tenant_id=new_tenant(), permissions=["ADMIN"])
+    scopes = [{"collection": "docs", "permissions": ["read", "write"]}]
+    limited = tenants.key_client(owner, permissions=["read", "write"], scopes=scopes)
+
+    def refusal(name):
+        answer = limited.post(f"/collections/{name}/points", {"points": [{"vector": [1, 0]}]})
+        return answer.code, answer.json()["message"]
+
+    code, message = refusal("docs")
+    assert code == "COLLECTION_NOT_FOUND" and "may not create" in message
+    while_missing = refusal("other")
+    owner.ok("POST", "/collections", {"name": "other", "dimension": 2})
+    assert refusal("other") == while_missing

@@ -25,6 +25,7 @@ def test_points_are_written_and_found(node):
     assert [hit["group"] for hit in json.loads(found.stdout)["results"]] == ["own", "t"]
     for mistake in ([], ["[1, 0]"], ["--vector", "wax"]):
         assert "--vector" in ctl(node.port, "query", "a b", *mistake, code=2).stderr
+    assert "--vector '[1,0,0]'" in ctl(node.port, "search", "a b", "1,0,0").stderr
     ctl(node.port, "query", "a b", "wax", "--filter", "", code=2)
 
 

@@ -44,6 +44,18 @@ def test_python_types(python_sdk):
     assert "Success" in python_sdk.run(*mypy, "-p", "waggle_client", "-m", "typed", "-m", "example")
 
 
+def test_python_names_the_form_of_a_listed_query(python_sdk, node):
+    program = f"""
+        from waggle_client import Client
+
+        try:
+            Client("http://127.0.0.1:{node.port}").search_batch("c", [[1, 0, 0]])
+        except ValueError as error:
+            print(error)
+    """
+    assert "must be a dict" in python_sdk.run(python_sdk.example[0], "-c", textwrap.dedent(program))
+
+
 def test_python_takes_and_returns_arrays(python_sdk, node):
     program = f"""
         import numpy as np

@@ -178,8 +178,8 @@ def up(count):
     last = f"http://127.0.0.1:{nodes[-1].port}"
     print(f"\nAny node takes any request: {' '.join(f'http://127.0.0.1:{n.port}' for n in nodes)}",
           f"keys: Acme {ACME}  Birch {BIRCH}  operator {OPERATOR}", f"for wagglectl: export WAGGLE_TOKEN={OPERATOR}\n",
-          f"curl -s {last}/collections/glosses/search/text -H 'Authorization: Bearer {ACME}' -H 'Content-Type: application/json' "
-          "-d '{\"query\":\"make honey\",\"limit\":2,\"include_vectors\":false}'", sep="\n")
+          f"curl -s {last}/collections/glosses/query -H 'Authorization: Bearer {ACME}' -H 'Content-Type: application/json' "
+          "-d '{\"text\":\"make honey\",\"limit\":2}'", sep="\n")
 
 
 def down():

@@ -24,7 +24,7 @@ command_failure failure_of(const http_response& response) {
   if (status == 404) why.code = exit_code::not_found;
   if (status == 409 || status == 412) why.code = exit_code::conflict;
   if (why.node_code == "TENANT_REQUIRED")
-    why.remedy = "add --tenant UUID if the command has that option, or use the tenant's key";
+    why.remedy = "use the tenant's key, or name the tenant: `backup` takes --user UUID, and some other commands --tenant UUID";
   else if (why.node_code == "TENANT_SUSPENDED")
     why.remedy = "the tenant must be active, here and in HiveHub";
   else if (status == 401)

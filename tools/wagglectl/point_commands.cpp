@@ -83,6 +83,10 @@ outcome<std::string> point_commands::query_body(console& io) const {
   if (const auto json = parser.parse(text_); mode_.empty() && json && read_floats(*json, "text", numbers))
     return command_failure(exit_code::usage, "The text is a vector",
                            "use --vector, or give --mode to search for it as text");
+  // Numbers with commas may well be a text, such as an amount.
+  if (const auto json = parser.parse("[" + text_ + "]");
+      mode_.empty() && json && read_floats(*json, "text", numbers) && numbers.size() > 1)
+    io.err << "warning: this searches for a text; give a vector as --vector '[" << printable(text_) << "]'\n";
   std::string body;
   json_writer w(body);
   w.begin_object();

@@ -185,6 +185,8 @@ def query(collection: str, **options: Unpack[QueryOptions]) -> Plan[SearchResult
 
 def search_batch(collection: str, queries: Sequence[QueryOptions]) -> Plan[list[SearchResult]]:
     """Like `query`, for any number. Raises BatchError at the end if some failed."""
+    if not all(isinstance(query, Mapping) for query in queries):
+        raise ValueError('each query must be a dict of the options of `query`, such as {"vector": [1, 0]}')
     path = f"{collection_path(collection)}/query/batch"
     results: list[SearchResult | None] = []
     failures: list[ItemFailure] = []

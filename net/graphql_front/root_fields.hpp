@@ -1,6 +1,7 @@
 #pragma once
 // What the root fields do. Each reads its arguments into a typed request and returns a typed value. It counts as one
 // native route, so rights, quotas, audit records and metrics are those of REST. On the handler's executor.
+#include "actors/operations/write_run.hpp"
 #include "graphql/output.hpp"
 #include "graphql/plan.hpp"
 #include "net/graphql_front/field_arguments.hpp"

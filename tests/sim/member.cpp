@@ -1,9 +1,9 @@
-#include "actors/protocol/account_board.hpp"
 #include "member.hpp"
 
 #include <algorithm>
 #include <fstream>
 
+#include "actors/protocol/account_board.hpp"
 #include "base/checksum.hpp"
 #include "cluster/control/copied_state.hpp"
 #include "storage/apply/home_group.hpp"

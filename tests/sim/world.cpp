@@ -1,10 +1,10 @@
-#include "actors/protocol/account_board.hpp"
 #include "world.hpp"
 
 #include <unistd.h>
 
 #include <algorithm>
 
+#include "actors/protocol/account_board.hpp"
 #include "client.hpp"
 
 namespace waggle::sim {

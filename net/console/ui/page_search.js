@@ -111,7 +111,7 @@ function searchControls({ api, who, query }, collection, hasTexts) {
     explain.disabled = hasText() || using.value !== "" || !who.may("R", "explain_search");
     explainBox.title = explain.disabled ? "Only a search of the default vector can be explained" : "";
     rerank.disabled = !hasText();
-    // A fusing query bounds its vector search, and still finds points by their words.
+    // A fusing query bounds the vector score of every result.
     const fuses = mode === "hybrid" || (mode === "text" && hasModel && matchBy.value === "");
     /** @type {HTMLElement} */ (thresholdField.firstChild).textContent = fuses ? "Min. vector score" : "Min. score";
     groupBy.disabled = diversity.disabled = explains();

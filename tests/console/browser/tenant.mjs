@@ -172,9 +172,7 @@ export async function search(ui, { vector, expected }) {
   await finds(expected.hybrid);
   await ui.fill("Min. vector score", "0.99");
   await ui.fill("Query text", "honeybees' $(exit 1)");
-  await finds(expected.byText);
-  await ui.fill("Query text", "xylophone");
-  await finds([]);
+  await finds([]); // The threshold holds for points that only their words find, too.
   await ui.showsText(/No results/);
 
   await ui.open("#/collections/products/search");

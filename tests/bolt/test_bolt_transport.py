@@ -122,8 +122,10 @@ def test_an_unread_result_yields_the_memory_that_another_needs(make_node):
     refusals = set()
 
     def is_served():
-        other.send(large + message(RESET))
-        (tag, metadata), _ = other.reply(), other.reply()
+        other.send(large)
+        tag, metadata = other.reply()
+        other.send(message(RESET))  # only now, because it would stop a statement that still runs
+        other.reply()
         refusals.add(metadata.get("code"))
         return tag == SUCCESS
 

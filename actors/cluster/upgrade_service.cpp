@@ -18,7 +18,7 @@
 namespace waggle {
 
 upgrade_service::upgrade_service(parts with)
-    : with_(std::move(with)), started_ms_(with_.time.unix_ms()), tasks_(with_.rt, "upgrade") {}
+    : with_(with), started_ms_(with_.time.unix_ms()), tasks_(with_.rt, "upgrade") {}
 
 void upgrade_service::start() {
   std::promise<void> done;

@@ -134,4 +134,4 @@ def test_word_hashes_do_not_join_the_clients_vectors(client):
 
 def test_a_point_without_vector_and_text_is_told_both_names(client):
     answer = client.post(POINTS, {"points": [{"id": "a", "payload": {"content": "bee"}}]})
-    assert answer.status == 400 and "`vector` or a `text`" in answer.json()["message"]
+    assert answer.status == 400 and answer.json()["message"] == "vector: is required unless the point has a `text`"

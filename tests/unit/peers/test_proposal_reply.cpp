@@ -75,3 +75,12 @@ TEST_CASE("proposal reply: release 0.3.0 tells reasons by their sentences") {
   }
   format_gate::active_version() = gate;
 }
+
+TEST_CASE("proposal reply: version 3 is below the version floor, and is refused instead of misread") {
+  std::ifstream file("tests/golden/proposal_reply_v3.bin", std::ios::binary);
+  const std::string golden(std::istreambuf_iterator<char>(file), {});
+  REQUIRE(golden.starts_with('\3'));
+  const auto read = peer_wire::read_outcome(golden);
+  REQUIRE_FALSE(read.has_value());
+  CHECK(read.error().code == ec::corrupt_data);
+}

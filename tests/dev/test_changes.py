@@ -34,6 +34,9 @@ def test_no_change_affects_nothing():
     [
         ("net/bolt/session.cpp", {"tests/unit/bolt", "tests/hub/test_isolation.py"}, {"tests/sim", "tests/unit/kv"}),
         ("docs/quickstart.md", {"tests/docs/test_manual_commands.py"}, {"tests/sim", "tests/auth/test_login.py"}),
+        ("docs/guides/bolt.md", {"tests/bolt/test_bolt_python_driver.py"}, {"tests/hub/test_isolation.py"}),
+        ("CHANGELOG.md", {"tests/contract/test_version.py"}, {"tests/contract/test_cases.py"}),
+        ("tools/bench/graph.py", {"tests/bench/test_graph_bench.py"}, {"tests/graph_query/test_opencypher_tck.py"}),
         ("tools/lint/linters.py", {"tests/lint/test_linters.py"}, {"tests/hub/test_isolation.py"}),
         ("tests/unit/text/test_bm25.cpp", {"tests/unit/text"}, {"tests/unit/kv"}),
         ("tests/auth/test_login.py", {"tests/auth/test_login.py"}, {"tests/hub/test_isolation.py"}),

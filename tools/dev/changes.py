@@ -22,7 +22,8 @@ _FRONT_ENDS = {
 _TOOLS = {
     ".github/": "workflow",
     "deploy/": "deploy|package|container|kubernetes|monitoring",
-    "tools/bench/": "bench",
+    "tools/bench/support/": "^tests/bench/|neo4j_server",
+    "tools/bench/": "^tests/bench/",
     "tools/cluster/": "local_cluster|waggle cluster",
     "tools/docs/": "tools/docs",
     "tools/embedder/": "embedder|extractor",
@@ -59,7 +60,7 @@ def affected(paths: Iterable[str]) -> Selection:
 
 def _tests_of(path: str) -> Iterable[str]:
     if path.startswith("docs/"):
-        return _mentioning(r"\.md\b")
+        return _mentioning(f'{re.escape(path)}"')
     for folder, pattern in _FRONT_ENDS.items():
         if path.startswith(folder):
             return {*_ROUTE_TESTS, *_mentioning(pattern)}
@@ -67,7 +68,7 @@ def _tests_of(path: str) -> Iterable[str]:
         if path.startswith(folder):
             return _mentioning(pattern)
     if path.endswith(".md"):
-        return _mentioning(r"\.md\b")
+        return _mentioning(f'"{re.escape(path)}"')
     if path.startswith("tests/") and (suite := _suite_of(ROOT / path)):
         return {suite, *_users_of(ROOT / path)}
     if path.startswith("tests/support/") and path.endswith(".py"):

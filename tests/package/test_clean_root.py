@@ -104,7 +104,7 @@ def import_points(host):
 def assert_search_finds_points(host):
     wait_ready(host)
     for number in (0, POINTS // 2, POINTS - 1):
-        answer = json.loads(host.shell(f"{WAGGLECTL} --output json search points '{vector(number)}'"))
+        answer = json.loads(host.shell(f"{WAGGLECTL} --output json query points --vector '{vector(number)}'"))
         assert answer["results"][0]["id"] == f"p{number}"
 
 

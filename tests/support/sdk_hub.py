@@ -16,8 +16,8 @@ FIGURES = ("vector_count", "storage_bytes", "node_count", "relationship_count", 
 
 
 class SdkHub(MockHub):
-    def __init__(self):
-        super().__init__("--protocol", "sdk")
+    def __init__(self, *arguments):
+        super().__init__("--protocol", "sdk", *arguments)
 
     def settings(self, **more):
         usual = {"hub.protocol": "sdk", "hub.inline_deadline_ms": 10000}

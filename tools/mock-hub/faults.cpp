@@ -70,6 +70,7 @@ std::pair<fault, std::int64_t> fault_table::add(const json::object& description)
   r.operation = text_or(description, "operation", "*");
   if (r.operation != "*" && !is_operation(r.operation)) throw refusal(400, "there is no operation " + r.operation);
   if (r.what.kind == fault_kind::tls) r.operation = connect_operation;
+  r.about = text_or(description, "about", "");
   r.probability = probability_of(description);
   r.count = find_number(description, "count");
   r.pass = number_in(description, "pass", 0, 0, 1'000'000'000);
@@ -98,11 +99,12 @@ bool fault_table::fires(rule& r) {
   return turn >= r.pass && (!r.count || r.fired < *r.count) && draw < r.probability;
 }
 
-fault_plan fault_table::plan(std::string_view operation) {
+fault_plan fault_table::plan(std::string_view operation, std::string_view request) {
   fault_plan plan;
   const bool connecting = operation == connect_operation;
   for (auto& r : rules_) {
     if (r.what.kind == fault_kind::refuse || (r.operation != operation && (r.operation != "*" || connecting))) continue;
+    if (request.find(r.about) == request.npos) continue;
     const bool fires_now = fires(r);
     const bool decides = r.what.kind != fault_kind::latency && r.what.kind != fault_kind::duplicate;
     if (!fires_now || (decides && plan.last)) continue;

@@ -48,14 +48,15 @@ class fault_table {
   void remove(std::int64_t id);  ///< 404
   void clear() { rules_.clear(); }
   bool refusing() const;
-  fault_plan plan(std::string_view operation);
+  /// `request`: its target and body, in which a rule looks for its "about".
+  fault_plan plan(std::string_view operation, std::string_view request = {});
   json::array list() const;
 
  private:
   struct rule {
     std::int64_t id = 0;
     json::object description;
-    std::string operation;
+    std::string operation, about;
     fault what;
     double probability = 1;
     std::optional<std::int64_t> count;

@@ -104,7 +104,7 @@ arrival hub::arrive(const request& call) {
   a.number = ++arrived_;
   const std::string operation = a.route ? a.route->operation : "unknown";
   ++arrived_of_[operation];
-  if (a.route) a.plan = faults_.plan(operation);
+  if (a.route) a.plan = faults_.plan(operation, call.target + call.body);
   journal_.push_back(
       {{"number", a.number},
        {"at", format_rfc3339(now())},
@@ -156,7 +156,7 @@ answer hub::control(const request& call) {
 answer hub::change(const std::string& door, const request& call, unix_ms at) {
   try {
     if (door == "control") return control_api(*this, call, at).serve();
-    if (options_.sdk) return sdk::serve(records_, call, at);
+    if (options_.sdk) return sdk::serve(records_, call, at, options_.graph_usage);
     const auto route = find_route(call.method, call.path);  // a change log may be of the other protocol
     return route ? serve_operation(records_, *route, call, at) : error_answer(404, "there is no such path");
   } catch (const refusal& why) {

@@ -15,6 +15,7 @@ struct invocation {
   const std::map<std::string, std::string>& query;
   json::object body;
   unix_ms now;
+  std::string_view graph_usage;
 };
 
 std::int64_t required_count(const json::object& body, std::string_view name) {
@@ -127,11 +128,14 @@ json::object database(const invocation& c) {
 
 json::object put_graph_usage(const invocation& c) {
   auto& usage = c.records.usage.of(existing_user(c, c.id).id);
-  const counters totals{{"node_count", required_count(c.body, "nodes_created")},
-                        {"relationship_count", required_count(c.body, "relationships_created")},
-                        {"graph_storage_bytes", required_count(c.body, "storage_bytes")},
-                        {"credits_used", required_count(c.body, "credits_used")}};
-  for (const auto& [name, total] : totals) usage.gauges[name] = total;
+  const counters figures{{"node_count", required_count(c.body, "nodes_created")},
+                         {"relationship_count", required_count(c.body, "relationships_created")},
+                         {"graph_storage_bytes", required_count(c.body, "storage_bytes")},
+                         {"credits_used", required_count(c.body, "credits_used")}};
+  for (const auto& [name, figure] : figures) {
+    const bool adds = c.graph_usage == "increments" || (c.graph_usage == "mixed" && name != "graph_storage_bytes");
+    usage.gauges[name] = figure + (adds ? usage.gauges[name] : 0);
+  }
   ++usage.reports;
   return {};
 }
@@ -214,12 +218,12 @@ bool is_operation(std::string_view name) {
   return std::ranges::any_of(sdk_routes, [name](const sdk_route& one) { return one.operation == name; });
 }
 
-answer serve(hub_records& records, const request& call, unix_ms now) {
+answer serve(hub_records& records, const request& call, unix_ms now, std::string_view graph_usage) {
   for (const auto& one : sdk_routes)
     if (auto parameters = match_path(one.path, call.path); parameters && one.method == call.method) {
       answer out;
       out.status = one.status;
-      out.body = one.handler({records, (*parameters)["id"], call.query, parse_object(call.body), now});
+      out.body = one.handler({records, (*parameters)["id"], call.query, parse_object(call.body), now, graph_usage});
       return out;
     }
   throw refusal(404, "there is no such path");

@@ -71,6 +71,11 @@ tenant_roll::reply<std::optional<frozen_usage>> tenant_roll::freeze(tenant_id te
   co_return co_await run_in(rt_, work_class::maintenance, tenant_id{}, std::move(work));
 }
 
+tenant_roll::reply<std::optional<frozen_usage>> tenant_roll::newest(tenant_id tenant) {
+  auto work = [&kv = kv_, tenant] { return newest_usage(kv, tenant); };
+  co_return co_await run_in(rt_, work_class::maintenance, tenant_id{}, std::move(work));
+}
+
 tenant_roll::reply<reported_collections> tenant_roll::reported(tenant_id tenant, std::uint64_t position) {
   auto work = [&kv = kv_, tenant, position] { return reported_at(write_overlay(kv), tenant, position); };
   co_return co_await run_blocking(rt_, std::move(work));

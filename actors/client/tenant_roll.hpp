@@ -41,6 +41,8 @@ class tenant_roll {
   reply<std::vector<news>> with_news();
   /// All that the tenant used until now, for the next report; none while one is on its way, or when there is nothing new.
   reply<std::optional<frozen_usage>> freeze(tenant_id tenant);
+  /// The same, also while one is on its way.
+  reply<std::optional<frozen_usage>> newest(tenant_id tenant);
   /// What each collection holds in the tenant's report that is on its way, and ends at `position`.
   reply<reported_collections> reported(tenant_id tenant, std::uint64_t position);
   /// A tenant that has done nothing since `before_ms`, and all of which was reported.

@@ -34,37 +34,57 @@ boost::asio::awaitable<void> gauge_reports::go_on(std::int64_t until_us, const t
   const hub_settings& hub = with_.config;
   const auto now_ms = with_.time.unix_ms(), hour_ms = 1000 * hub.usage_gauge_interval_seconds;
   // A round that took longer than an hour ends first: else those at its end would never be told.
-  if (const auto hour = now_ms - now_ms % hour_ms; place_.done && hour > place_.hour_ms) place_ = {hour, std::nullopt, false};
+  if (const auto hour = now_ms - now_ms % hour_ms; (place_.done || place_.retrying) && hour > place_.hour_ms) {
+    place_ = {hour, std::nullopt, false};
+    failed_.clear();
+  } else if (place_.done && !failed_.empty()) {
+    place_ = {place_.hour_ms, std::nullopt, false, true};
+    failed_before_ = std::exchange(failed_, {});
+  }
   while (!place_.done && !tasks.cancelled() && with_.time.steady_us() < until_us) {
     auto found = co_await with_.roll.idle_since(place_.hour_ms, place_.after, tenants_per_page);
     if (!found) {
       log_event(log_level::error, "usage", "the accounts can't be read", {{"why", found.error().log_text}});
       co_return;
     }
-    auto queue = std::make_shared<page>(page{std::move(found->tenants), 0, false});
-    auto lane = [this, queue] { return tell_next(queue); };
+    if (place_.retrying) std::erase_if(found->tenants, [this](const auto& one) { return !failed_before_.contains(one.tenant); });
+    auto queue = std::make_shared<page>(page{std::move(found->tenants), 0});
+    auto lane = [this, queue, &tasks] { return tell_next(queue, tasks); };
     co_await run_lanes(std::min(reports_in_flight_max, queue->tenants.size()), std::move(lane));
-    if (queue->silent) co_return;
+    if (tasks.cancelled()) co_return;
     place_.after = found->last;
     place_.done = !found->last;
-    co_await keep_place();
+    if (place_.done) with_.unacked.keep_only(unacked_usage::report_kind::gauge, failed_);
+    if (!place_.retrying) co_await keep_place();
   }
 }
 
-boost::asio::awaitable<void> gauge_reports::tell_next(std::shared_ptr<page> queue) {
-  while (queue->next < queue->tenants.size() && !queue->silent) {
+void gauge_reports::forget_failures() {
+  failed_.clear();
+  if (place_.retrying) place_.done = true;
+  with_.unacked.keep_only(unacked_usage::report_kind::gauge, failed_);
+}
+
+boost::asio::awaitable<void> gauge_reports::tell_next(std::shared_ptr<page> queue, const task_group& tasks) {
+  while (queue->next < queue->tenants.size() && !tasks.cancelled()) {
     const auto& one = queue->tenants[queue->next++];
-    if (!co_await tell(one)) queue->silent = true;
+    const auto told = co_await tell(one);
+    // HiveHub had all of this user's usage when it deleted the user.
+    if (told || told.error().code == ec::tenant_not_found) {
+      with_.unacked.acknowledged(one.tenant);
+    } else {
+      failed_.insert(one.tenant);
+      with_.unacked.failed(one.tenant, unacked_usage::report_kind::gauge, told.error());
+    }
   }
 }
 
-boost::asio::awaitable<bool> gauge_reports::tell(const tenant_roll::idle& one) {
+hub_api::reply<void> gauge_reports::tell(const tenant_roll::idle& one) {
   if (with_.config.sdk) co_return co_await report_idle_totals(with_, one);
   const auto gone = with_.erased(one.tenant);
-  if (gone == erasure::going_on || (gone == erasure::done && one.at.collections == 0)) co_return true;
+  if (gone == erasure::going_on || (gone == erasure::done && one.at.collections == 0)) co_return result<void>();
   auto report = make_gauge_report(with_.identity, one.tenant, one.at, one.held, place_.hour_ms);
-  const auto told = co_await with_.hub.report_usage(one.tenant, std::move(report.body), std::move(report.idempotency_key));
-  co_return told || told.error().code == ec::tenant_not_found;
+  co_return co_await with_.hub.report_usage(one.tenant, std::move(report.body), std::move(report.idempotency_key));
 }
 
 /// Not written, it is told again from where it was written last.

@@ -18,8 +18,12 @@ void metering::connect(hub_api& hub, const ledger_identity& identity, const eras
   if (!config.ship_logs_path.empty())
     operations =
         std::make_unique<operation_log>(rt, hub, service_id_of(identity.cluster_id, identity.node_id), with_.metrics);
-  rounds_.emplace(reporting_services{rt, hub, with_.book, with_.roll, with_.node.time, config, identity, erased},
-                  writer, with_.records, with_.metrics);
+  const auto overdue_ms = config.usage_report_interval_seconds * 2 * 1000;
+  unacked = std::make_unique<unacked_usage>(with_.node.time, overdue_ms, with_.config.metrics.tenant_labels != "none",
+                                            with_.metrics);
+  rounds_.emplace(
+      reporting_services{rt, hub, with_.book, with_.roll, with_.node.time, config, identity, erased, *unacked}, writer,
+      with_.records);
 }
 
 result<void> metering::start() {

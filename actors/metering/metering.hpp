@@ -33,6 +33,7 @@ class metering {
   usage_writer writer;
   std::unique_ptr<growth_adviser> adviser;    ///< null without hub.use_check_quota
   std::unique_ptr<operation_log> operations;  ///< null without hub.logs.enabled
+  std::unique_ptr<unacked_usage> unacked;     ///< null without HiveHub
 
  private:
   const parts with_;

@@ -15,43 +15,47 @@
 namespace waggle {
 namespace {
 
-enum class sent : std::uint8_t { nothing, one, failed };
+hub_api::reply<void> send_report(const reporting_services& with, tenant_id tenant, const tenant_record& account) {
+  if (with.config.sdk) co_return co_await report_changed_totals(with, tenant, account);
+  const auto held = co_await with.roll.reported(tenant, account.reporting->position);
+  if (!held) co_return held.error();
+  if (!with.book.groups().leads(tenant)) co_return failure(ec::conflict);
+  auto report = *make_report(with.identity, tenant, account, *held);
+  co_return co_await with.hub.report_usage(tenant, std::move(report.body), std::move(report.idempotency_key));
+}
 
-boost::asio::awaitable<sent> report_once(const reporting_services& with, tenant_id tenant) {
+/// False: there was nothing to send.
+hub_api::reply<bool> report_once(const reporting_services& with, tenant_id tenant) {
   const request_id no_retry;  // both operations may happen twice
   // Who leads the tenant meanwhile goes on with it, and has what the report is made of.
   const auto& groups = with.book.groups();
-  if (!groups.leads(tenant)) co_return sent::nothing;
+  if (!groups.leads(tenant)) co_return false;
   // Behind the erasure the log must not have the names of its collections.
-  if (with.erased(tenant) == erasure::going_on) co_return sent::nothing;
+  if (with.erased(tenant) == erasure::going_on) co_return false;
   const auto news = co_await with.roll.freeze(tenant);
-  if (!news) co_return sent::failed;
+  if (!news) co_return news.error();
   if (*news) {
-    if (with.erased(tenant) == erasure::going_on) co_return sent::nothing;  // it began just now
+    if (with.erased(tenant) == erasure::going_on) co_return false;  // it began just now
     std::vector<operation> begin{begin_report_op{encode_mark((*news)->mark), encode_reported((*news)->held)}};
     const auto begun = co_await with.book.enter(tenant, std::move(begin), no_retry);
-    if (!begun) co_return sent::failed;
+    if (!begun) co_return begun.error();
   }
   const auto frozen = co_await with.roll.account(tenant);
-  if (!frozen || !*frozen) co_return sent::failed;
+  if (!frozen) co_return frozen.error();
+  if (!*frozen) co_return failure(ec::not_ready);
   const auto& account = **frozen;
-  if (!account.reporting) co_return sent::nothing;
+  if (!account.reporting) co_return false;
   const auto position = account.reporting->position;
-  const auto held = co_await with.roll.reported(tenant, position);
-  if (!held) co_return sent::failed;
-  if (!groups.leads(tenant)) co_return sent::nothing;
-  if (with.config.sdk) {
-    const auto taken = co_await report_changed_totals(with, tenant, account, *held);
-    if (!taken) co_return sent::failed;
-  } else {
-    auto report = *make_report(with.identity, tenant, account, *held);
-    const auto taken = co_await with.hub.report_usage(tenant, std::move(report.body), std::move(report.idempotency_key));
-    if (!taken) co_return sent::failed;
-  }
+  if (!groups.leads(tenant)) co_return false;
+  const auto taken = co_await send_report(with, tenant, account);
+  if (!taken && !groups.leads(tenant)) co_return false;
+  // Nobody is left to bill once both sides have deleted the user.
+  if (!taken && !(taken.error().code == ec::tenant_not_found && with.erased(tenant) == erasure::done)) co_return taken.error();
   log_event(log_level::debug, "usage", "Usage report sent", {{"tenant", to_string(tenant)}, {"position", position}});
   std::vector<operation> end{end_report_op{position}};
   const auto ended = co_await with.book.enter(tenant, std::move(end), no_retry);
-  co_return ended ? sent::one : sent::failed;
+  if (!ended) co_return ended.error();
+  co_return true;
 }
 
 /// Waits for a lane and reports the next tenant: first what an earlier attempt left, then what is new.
@@ -63,20 +67,20 @@ task_group::task report_next(reporting_services& with, usage_reporter_actor repo
   if (tasks.cancelled()) co_return;
   // The reporter would wait for this task for ever, so it is restarted.
   if (!tenant) co_return caf::anon_send_exit(reporter, caf::exit_reason::unknown);
-  auto last = sent::one;
+  result<bool> last = true;
   try {
-    for (int n = 0; n < reports_max && last == sent::one; ++n) last = co_await report_once(with, *tenant);
+    for (int n = 0; n < reports_max && last && *last; ++n) last = co_await report_once(with, *tenant);
   } catch (...) {
-    caf::anon_send(reporter, report_finished{*tenant, false});
+    caf::anon_send(reporter, report_finished{*tenant, failure(ec::internal_error)});
     throw;
   }
-  caf::anon_send(reporter, report_finished{*tenant, last != sent::failed});
+  caf::anon_send(reporter, report_finished{*tenant, last ? std::nullopt : std::optional(last.error())});
 }
 
 class usage_reporter final : public usage_reporter_actor::base {
  public:
-  usage_reporter(caf::actor_config& cfg, reporting_services& with, reporter_status& status, task_group tasks)
-      : usage_reporter_actor::base(cfg), with_(with), status_(status), tasks_(std::move(tasks)) {}
+  usage_reporter(caf::actor_config& cfg, reporting_services& with, task_group tasks)
+      : usage_reporter_actor::base(cfg), with_(with), tasks_(std::move(tasks)) {}
 
   behavior_type make_behavior() override {
     tasks_.every(report_retry_delay, [self = usage_reporter_actor(this)]() -> task_group::task {
@@ -98,7 +102,11 @@ class usage_reporter final : public usage_reporter_actor::base {
         },
         [this](const report_finished& m) {
           auto finished = in_flight_.extract(m.tenant);
-          if (!m.acknowledged && !backlog_.contains(m.tenant)) failed_.insert(std::move(finished));
+          if (m.failed)
+            with_.unacked.failed(m.tenant, unacked_usage::report_kind::usage, *m.failed, finished.mapped());
+          else
+            with_.unacked.acknowledged(m.tenant);
+          if (m.failed && !backlog_.contains(m.tenant)) failed_.insert(std::move(finished));
           advance();
         },
         [this](const retry_reports&) {
@@ -127,11 +135,6 @@ class usage_reporter final : public usage_reporter_actor::base {
     if (next_due() != backlog_.end() && !std::exchange(awaits_lane_, true))
       tasks_.spawn(report_next(with_, this, tasks_));
     if (busy()) return;
-    auto oldest_ms = failed_.empty() ? 0 : with_.time.unix_ms();
-    for (const auto& [tenant, since_ms] : failed_)
-      if (since_ms > 0) oldest_ms = std::min(oldest_ms, since_ms);
-    status_.oldest_unacked_ms = oldest_ms;
-    status_.unacked = failed_.size();
     if (!failed_.empty())
       log_event(log_level::warn, "usage", "HiveHub has not taken all usage; it is kept and reported again",
                 {{"tenants", failed_.size()}});
@@ -139,7 +142,6 @@ class usage_reporter final : public usage_reporter_actor::base {
   }
 
   reporting_services& with_;
-  reporter_status& status_;
   const task_group tasks_;
   cursor_times backlog_, in_flight_, failed_;
   bool awaits_lane_ = false;
@@ -148,8 +150,8 @@ class usage_reporter final : public usage_reporter_actor::base {
 
 }  // namespace
 
-usage_reporter_actor spawn_usage_reporter(reporting_services& with, reporter_status& status, const task_group& tasks) {
-  return with.rt.system().spawn<usage_reporter>(std::ref(with), std::ref(status), tasks);
+usage_reporter_actor spawn_usage_reporter(reporting_services& with, const task_group& tasks) {
+  return with.rt.system().spawn<usage_reporter>(std::ref(with), tasks);
 }
 
 }  // namespace waggle

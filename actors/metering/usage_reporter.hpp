@@ -4,10 +4,9 @@
 // log, so it survives a crash and every attempt sends the same bytes under the same key.
 //
 //   counted ─▶ frozen, from the store ─▶ begin_report ─▶ POST, until 2xx or 409 ─▶ end_report (the cursor moves)
-#include <atomic>
-
 #include "actors/client/ledger.hpp"
 #include "actors/client/tenant_roll.hpp"
+#include "actors/metering/unacked_usage.hpp"
 #include "actors/metering/usage_report.hpp"
 #include "actors/protocol/hub_api.hpp"
 #include "actors/runtime/async_semaphore.hpp"
@@ -33,13 +32,8 @@ struct reporting_services {
   const hub_settings& config;
   ledger_identity identity;
   erasure_of erased;
+  unacked_usage& unacked;
   async_semaphore lanes{reports_in_flight_max};
-};
-
-/// Published whenever the backlog is worked off.
-struct reporter_status {
-  std::atomic<std::size_t> unacked{0};
-  std::atomic<std::int64_t> oldest_unacked_ms{0};  ///< 0: none
 };
 
 struct report_backlog {
@@ -49,11 +43,11 @@ struct report_backlog {
 struct claim_report {};
 struct report_finished {
   tenant_id tenant;
-  bool acknowledged = false;
+  std::optional<failure> failed;
 };
 struct retry_reports {};
 
-usage_reporter_actor spawn_usage_reporter(reporting_services& with, reporter_status& status, const task_group& tasks);
+usage_reporter_actor spawn_usage_reporter(reporting_services& with, const task_group& tasks);
 
 }  // namespace waggle
 

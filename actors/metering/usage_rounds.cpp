@@ -6,37 +6,13 @@
 
 namespace waggle {
 
-usage_rounds::usage_rounds(reporting_services with, usage_writer& writer, node_records& records,
-                           metric_registry& metrics)
-    : with_(std::move(with)),
-      writer_(writer),
-      gauges_(with_, records),
-      statuses_(replication_groups_max),
-      tasks_(with_.rt, "usage_rounds") {
-  metrics
-      .family(metric_kind::gauge, "waggle_usage_unacked_reports",
-              "Tenants with usage that HiveHub has not acknowledged")
-      .sampled({}, [this] {
-        std::size_t tenants = 0;
-        for (const auto& status : statuses_) tenants += status.unacked;
-        return static_cast<double>(tenants);
-      });
-  metrics
-      .family(metric_kind::gauge, "waggle_usage_unacked_age_seconds",
-              "Age of the oldest usage that HiveHub has not acknowledged")
-      .sampled({}, [this] {
-        std::int64_t age_ms = 0;
-        for (const auto& status : statuses_)
-          if (const auto since = status.oldest_unacked_ms.load())
-            age_ms = std::max(age_ms, with_.time.unix_ms() - since);
-        return static_cast<double>(age_ms) / 1000;
-      });
-}
+usage_rounds::usage_rounds(reporting_services with, usage_writer& writer, node_records& records)
+    : with_(std::move(with)), writer_(writer), gauges_(with_, records), tasks_(with_.rt, "usage_rounds") {}
 
 result<void> usage_rounds::start() {
   if (with_.config.report_usage_path.empty()) return {};
   if (auto opened = gauges_.open(); !opened) return opened;
-  reporters_.reserve(statuses_.size());
+  reporters_.reserve(replication_groups_max);
   start_reporters();
   tasks_.supervise([this] { return run(); });
   return {};
@@ -45,11 +21,10 @@ result<void> usage_rounds::start() {
 std::size_t usage_rounds::start_reporters() {
   const std::lock_guard guard(growth_lock_);
   while (!stopped_ && reporters_.size() < with_.book.groups().size()) {
-    auto& status = statuses_.at(reporters_.size());
-    const auto spawn = [this, &status, first = true](const task_group& tasks) mutable {
+    const auto spawn = [this, first = true](const task_group& tasks) mutable {
       if (!std::exchange(first, false)) backlog_lost_ = true;
       restarted_.notify();
-      return spawn_usage_reporter(with_, status, tasks);
+      return spawn_usage_reporter(with_, tasks);
     };
     reporters_.emplace_back(with_.rt, "usage_reporter", spawn).start();
   }
@@ -66,14 +41,17 @@ task_group::task usage_rounds::run() {
     backlog_lost_ = false;
     const bool complete = co_await round();
     pause = complete ? interval : std::min<wait_time>(interval, report_retry_delay);
-    if (complete && groups.leads(groups.control()))
+    if (!groups.leads(groups.control()))
+      gauges_.forget_failures();
+    else if (complete)
       co_await gauges_.go_on(with_.time.steady_us() + pause.count(), tasks_);
   }
 }
 
 boost::asio::awaitable<bool> usage_rounds::round() {
   const auto& groups = with_.book.groups();
-  std::vector<report_backlog> backlogs(statuses_.size());
+  std::vector<report_backlog> backlogs(replication_groups_max);
+  std::set<tenant_id> due;
   if (std::any_of(groups.begin(), groups.end(), [&](const auto& one) { return groups.leads(one); })) {
     co_await writer_.flush();
     const auto tenants = co_await with_.roll.with_news();
@@ -82,9 +60,12 @@ boost::asio::awaitable<bool> usage_rounds::round() {
       co_return false;
     }
     for (const auto& one : *tenants)
-      if (const auto& home = groups.home_of(one.tenant); groups.leads(home))
+      if (const auto& home = groups.home_of(one.tenant); groups.leads(home)) {
         backlogs[home.id.value].tenants.push_back(one);
+        due.insert(one.tenant);
+      }
   }
+  with_.unacked.keep_only(unacked_usage::report_kind::usage, due);
   const auto count = start_reporters();
   const auto done = std::make_shared<answers<bool>>(count);
   for (std::size_t group = 0; group < count; ++group) {

@@ -7,13 +7,12 @@
 #include "actors/metering/gauge_reports.hpp"
 #include "actors/metering/usage_writer.hpp"
 #include "actors/runtime/supervised.hpp"
-#include "metrics/metrics.hpp"
 
 namespace waggle {
 
 class usage_rounds {
  public:
-  usage_rounds(reporting_services with, usage_writer& writer, node_records& records, metric_registry& metrics);
+  usage_rounds(reporting_services with, usage_writer& writer, node_records& records);
 
   /// Does nothing without `hub.paths.report_usage`.
   result<void> start();
@@ -30,9 +29,8 @@ class usage_rounds {
   reporting_services with_;
   usage_writer& writer_;
   gauge_reports gauges_;
-  std::vector<reporter_status> statuses_;  ///< by group, as the next
-  std::vector<supervised<usage_reporter_actor>> reporters_;
-  std::mutex growth_lock_;  ///< `reporters_` grows under it, and never reallocates
+  std::vector<supervised<usage_reporter_actor>> reporters_;  ///< by group
+  std::mutex growth_lock_;                                   ///< `reporters_` grows under it, and never reallocates
   bool stopped_ = false;
   std::atomic<bool> backlog_lost_{false};
   async_event restarted_;

@@ -26,7 +26,7 @@ struct hub_totals {
   tenant_id user;
   vector_totals all;  ///< includes what belongs to no collection, such as backups, but not the graph
   std::vector<collection> collections;
-  std::optional<graph_totals> graph;  ///< none: no graph now, nor in the previous report
+  std::optional<graph_totals> graph;  ///< none: the tenant has never had one here
 };
 
 }  // namespace waggle

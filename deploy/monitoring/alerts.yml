@@ -236,6 +236,14 @@ groups:
           summary: HiveHub has not acknowledged usage from {{ $labels.instance }} for 30 minutes
           runbook: docs/operations/runbooks.md#usage-reports-are-stuck
 
+      - alert: WaggleUsageRejected
+        expr: waggle_usage_failed_reports{cause="rejected"} > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: HiveHub rejects the usage of tenant {{ $labels.tenant_id }}
+          runbook: docs/operations/runbooks.md#usage-reports-are-stuck
+
       - alert: WaggleUsageDrift
         expr: max by (cluster, instance) (waggle_usage_drift) > 0
         for: 15m

@@ -732,6 +732,32 @@ tests:
         eval_time: 40m
         exp_alerts: []
 
+  - name: WaggleUsageRejected fires - one tenant's reports are refused
+    interval: 1m
+    input_series:
+      - series: waggle_usage_failed_reports{cluster="c", instance="n1", tenant_id="t1", cause="rejected"}
+        values: 1x20
+    alert_rule_test:
+      - alertname: WaggleUsageRejected
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c, instance: n1, tenant_id: t1, cause: rejected}
+            exp_annotations:
+              summary: HiveHub rejects the usage of tenant t1
+              runbook: docs/operations/runbooks.md#usage-reports-are-stuck
+
+  - name: WaggleUsageRejected is silent - an outage
+    interval: 1m
+    input_series:
+      - series: waggle_usage_failed_reports{cluster="c", instance="n1", tenant_id="t1", cause="unanswered"}
+        values: 1x20
+      - series: waggle_usage_failed_reports{cluster="c", instance="n1", tenant_id="_other", cause="rejected"}
+        values: 0x20
+    alert_rule_test:
+      - alertname: WaggleUsageRejected
+        eval_time: 15m
+        exp_alerts: []
+
   - name: WaggleUsageDrift fires - a recount differs
     interval: 1m
     input_series:

@@ -26,10 +26,6 @@ std::optional<std::array<std::uint8_t, 32>> digest_of(std::string_view hex) {
 /// What was last said of a user or its quota holds until HiveHub says otherwise.
 constexpr std::int64_t for_ever_ms = std::int64_t{1000} * 3600 * 24 * 3650;
 
-/// A hub that hangs shall not hold up what the limits known here allow.
-constexpr int quota_wait_ms = 250;
-constexpr int sdk_quota_wait_ms = 4 * quota_wait_ms;  ///< It takes up to four calls.
-
 /// How long past its TTL a key that has become invalid is taken for an outdated credential rather than a guess.
 constexpr std::int64_t once_valid_ms = 3'600'000;
 
@@ -69,7 +65,8 @@ hub_client::hub_client(const hub_settings& config, const clock& time, status_mem
       report_line_("report_usage", http_, config_, time, metrics),
       log_line_("ship_logs", http_, config_, time, metrics),
       collection_line_("register_collection", http_, config_, time, metrics),
-      sdk_(config.api_url, {user_line_, quota_line_, check_line_, report_line_, collection_line_}),
+      graph_line_("graph", http_, config_, time, metrics),
+      sdk_(config.api_url, {user_line_, quota_line_, check_line_, report_line_, collection_line_, graph_line_}),
       keys_({ms(config.key_ttl_seconds), ms(config.stale_max_seconds), config.cache_entries_max}, key_line_, time,
             config.inline_deadline_ms,
             metrics.counter("waggle_hub_stale_keys_served_total",
@@ -81,7 +78,7 @@ hub_client::hub_client(const hub_settings& config, const clock& time, status_mem
                              "Service requests checked against a stale user status while HiveHub was unreachable"),
              joined_),
       quotas_({ms(config.quota_ttl_seconds), for_ever_ms, config.cache_entries_max}, quota_line_, time,
-              std::min(config.sdk ? sdk_quota_wait_ms : quota_wait_ms, config.inline_deadline_ms),
+              config.inline_deadline_ms,
               metrics.counter("waggle_hub_stale_quotas_served_total",
                               "Requests checked against stale quotas while HiveHub was unreachable"),
               joined_),
@@ -141,6 +138,16 @@ result<std::unique_ptr<hub_client>> hub_client::make(const hub_settings& config,
   return made;
 }
 
+std::string_view hub_client::fault() const {
+  if ((config_.sdk ? user_line_ : key_line_).route_missing()) return hub_routes_missing;
+  std::int64_t taken_us = 0, rejected_us = 0;
+  for (const auto* line : {&key_line_, &user_line_, &quota_line_, &report_line_}) {
+    taken_us = std::max(taken_us, line->key_taken_us());
+    rejected_us = std::max(rejected_us, line->key_rejected_us());
+  }
+  return rejected_us > taken_us ? hub_key_rejected : "";
+}
+
 result<http_client_url> hub_client::url_of(const std::string& path) const {
   auto base = config_.api_url;
   while (base.ends_with('/')) base.pop_back();
@@ -179,14 +186,15 @@ boost::asio::awaitable<result<principal_ptr>> hub_client::identify(std::string_v
   }
   key_lookups_[static_cast<std::size_t>(known.age)]->add();
   if (known_only) co_return unless_expired(std::move(known.value));
-  auto ask = [this, key = std::string(key), trace = std::string(trace)] { return validate(key, trace); };
+  // An unknown key is refused until its call ends, so one that hangs must make way for another.
+  hub_call how{std::string(key), std::string(trace), known.age == freshness::absent};
+  auto ask = [this, how = std::move(how)] { return validate(how.item, how); };
   auto who = co_await keys_.ask(id, std::move(known), std::move(ask));
   if (!who) co_return who.error();
   co_return unless_expired(std::move(*who));
 }
 
-boost::asio::awaitable<result<hub_verdict<principal_ptr>>> hub_client::validate(const std::string& key,
-                                                                                const std::string& trace) {
+boost::asio::awaitable<result<hub_verdict<principal_ptr>>> hub_client::validate(const std::string& key, hub_call how) {
   http_client_request request;
   request.url = validate_key_url_;
   request.body = validate_key_request(key);
@@ -196,7 +204,7 @@ boost::asio::awaitable<result<hub_verdict<principal_ptr>>> hub_client::validate(
     if (!said) return said.error();
     return {};
   };
-  const auto called = co_await key_line_.call(std::move(request), std::move(read), trace);
+  const auto called = co_await key_line_.call(std::move(request), std::move(read), std::move(how));
   if (!called) co_return called.error();
   if (said->value) {
     const std::lock_guard lock(once_valid_lock_);
@@ -293,10 +301,17 @@ boost::asio::awaitable<result<hub_verdict<bool>>> hub_client::look_up(const tena
     if (!said) return said.error();
     return {};
   };
-  const auto called = co_await user_line_.call(std::move(request), std::move(read), trace);
+  hub_call how{"", trace};
+  const auto called = co_await user_line_.call(std::move(request), std::move(read), std::move(how));
   if (!called) co_return called.error();
   if (!said->refusal) statuses_.note(user, said->value);
   co_return std::move(said);
+}
+
+hub_quota hub_client::dated(hub_quota said) const {
+  said.said_ms = time_.unix_ms();
+  said.refresh_ms = said.said_ms + cache_ages{ms(config_.quota_ttl_seconds)}.refresh_ms();
+  return said;
 }
 
 /// Once a lease has ended it is asked for again, however young the answer is.
@@ -324,11 +339,14 @@ boost::asio::awaitable<result<hub_quota>> hub_client::quota(tenant_id user, std:
 boost::asio::awaitable<result<hub_verdict<hub_quota>>> hub_client::look_up_quota(const tenant_id& user,
                                                                                 const std::string& trace) {
   if (config_.sdk) {
-    auto given = co_await sdk_.quota(user, trace);
+    const auto known = quotas_.known(user);
+    const auto last = known.age == freshness::absent ? std::nullopt : std::optional(known.value);
+    const auto given = co_await sdk_.vector_quota(user, last, trace);
     if (!given) co_return given.error();
-    given->said_ms = time_.unix_ms();
-    given->refresh_ms = given->said_ms + cache_ages{ms(config_.quota_ttl_seconds)}.refresh_ms();
-    co_return hub_verdict<hub_quota>{*given, std::nullopt};
+    auto limits = given->value_or(hub_quota{});
+    quotas_.offer(user, dated(limits));
+    if (*given) co_await sdk_.add_graph_quota(user, limits, trace);
+    co_return hub_verdict<hub_quota>{dated(limits), std::nullopt};
   }
   auto url = url_of(with_user(get_quota_path_, user));
   if (!url) co_return url.error();
@@ -339,11 +357,11 @@ boost::asio::awaitable<result<hub_verdict<hub_quota>>> hub_client::look_up_quota
   hub_line::reader read = [&](const http_client_reply& reply) -> result<void> {
     said = read_quota_answer(reply.status, reply.body);
     if (!said) return said.error();
-    said->value.said_ms = time_.unix_ms();
-    said->value.refresh_ms = said->value.said_ms + cache_ages{ms(config_.quota_ttl_seconds)}.refresh_ms();
+    said->value = dated(said->value);
     return {};
   };
-  const auto called = co_await quota_line_.call(std::move(request), std::move(read), trace);
+  hub_call how{"", trace};
+  const auto called = co_await quota_line_.call(std::move(request), std::move(read), std::move(how));
   if (!called) co_return called.error();
   co_return std::move(said);
 }
@@ -365,7 +383,8 @@ boost::asio::awaitable<std::optional<growth_opinion>> hub_client::check_quota(te
       return {};
     };
     // The line warns of a hub that is silent.
-    (void)co_await check_line_.call(std::move(request), std::move(read), std::move(trace));
+    hub_call how{to_string(user), std::move(trace), true};
+    (void)co_await check_line_.call(std::move(request), std::move(read), std::move(how));
   }
   if (!said) unchecked_growth_.add();
   co_return said;
@@ -378,26 +397,24 @@ boost::asio::awaitable<result<void>> hub_client::report_usage(tenant_id user, st
   request.url = std::move(*url);
   request.body = std::move(body);
   request.headers.push_back({"Idempotency-Key", std::move(idempotency_key)});
-  std::string_view status = "failure";
-  bool unknown = false;
-  hub_line::reader read = [&](const http_client_reply& reply) -> result<void> {
-    unknown = reply.status == 404;
-    if (!unknown) status = reply.status == 409 ? "duplicate" : "success";
+  int status = 0;
+  hub_line::reader read = [&status](const http_client_reply& reply) -> result<void> {
+    status = reply.status;
     return {};
   };
-  auto called = co_await report_line_.call(std::move(request), std::move(read));
-  reports_.counter({status}).add();
-  // Its answer, and about one user only: others' reports go on.
-  if (called && unknown) co_return failure(ec::tenant_not_found, "HiveHub does not know the user");
-  co_return called;
+  hub_call how{to_string(user), ""};
+  how.reads_rejections = true;
+  auto sent = co_await report_line_.call(std::move(request), std::move(read), std::move(how));
+  if (sent && status == 404) sent = failure(ec::tenant_not_found, "HiveHub does not know the user");
+  if (sent && status >= 400 && status != 409) sent = rejection("the report", status);
+  reports_.counter({!sent ? "failure" : status == 409 ? "duplicate" : "success"}).add();
+  co_return sent;
 }
 
 boost::asio::awaitable<result<void>> hub_client::report_totals(const hub_totals& totals, const totals_source& source) {
-  const auto complete = co_await sdk_.report(totals, source);
-  const std::string_view status = complete && *complete ? "success" : "failure";
-  reports_.counter({status}).add();
-  if (!complete) co_return complete.error();
-  co_return result<void>();
+  const auto sent = co_await sdk_.report(totals, source);
+  reports_.counter({sent ? "success" : "failure"}).add();
+  co_return sent;
 }
 
 boost::asio::awaitable<result<void>> hub_client::ship_logs(std::string body) {
@@ -407,7 +424,8 @@ boost::asio::awaitable<result<void>> hub_client::ship_logs(std::string body) {
   request.url = std::move(*url);
   request.body = std::move(body);
   hub_line::reader read = [](const http_client_reply& reply) { return read_logs_answer(reply.status, reply.body); };
-  co_return co_await log_line_.call(std::move(request), std::move(read));
+  hub_call how;
+  co_return co_await log_line_.call(std::move(request), std::move(read), std::move(how));
 }
 
 result<principal_ptr> hub_client::unless_expired(principal_ptr who) const {

@@ -43,8 +43,8 @@ class hub_client final : public hub_api {
     const auto known = users_.known(user);
     return known.age != freshness::absent && !known.value;
   }
-  /// HiveHub lacks a route that the configured protocol cannot do without.
-  bool routes_missing() const { return (config_.sdk ? user_line_ : key_line_).route_missing(); }
+  /// What is wrong with the configuration, by HiveHub's last answers; "" if nothing is known to be.
+  std::string_view fault() const;
   /// False while calls are held back.
   bool reachable() { return !key_line_.open() && !user_line_.open() && !quota_line_.open() && !check_line_.open(); }
 
@@ -70,9 +70,10 @@ class hub_client final : public hub_api {
   hub_client(const hub_settings& config, const clock& time, status_memory& statuses, metric_registry& metrics);
   void register_gauges(metric_registry& metrics);
   result<http_client_url> url_of(const std::string& path) const;
-  boost::asio::awaitable<result<hub_verdict<principal_ptr>>> validate(const std::string& key, const std::string& trace);
+  boost::asio::awaitable<result<hub_verdict<principal_ptr>>> validate(const std::string& key, hub_call how);
   boost::asio::awaitable<result<hub_verdict<bool>>> look_up(const tenant_id& user, const std::string& trace);
   boost::asio::awaitable<result<hub_verdict<hub_quota>>> look_up_quota(const tenant_id& user, const std::string& trace);
+  hub_quota dated(hub_quota said) const;
   result<principal_ptr> unless_expired(principal_ptr who) const;
   bool is_announced_inactive(const tenant_id& user);
   using quota_answer = hub_question<tenant_id, hub_quota>::known_answer;
@@ -96,7 +97,7 @@ class hub_client final : public hub_api {
   metric_family& reports_;
   counter_cell& joined_;
   http_client http_;
-  hub_line key_line_, user_line_, quota_line_, check_line_, report_line_, log_line_, collection_line_;
+  hub_line key_line_, user_line_, quota_line_, check_line_, report_line_, log_line_, collection_line_, graph_line_;
   hub_sdk::client sdk_;
   hub_question<digest, principal_ptr, digest_hash> keys_;
   hub_question<tenant_id, bool> users_;

@@ -26,11 +26,16 @@ std::int64_t backoff_ms(int attempt) {
 }
 
 /// In the SDK, 429 means an exceeded quota. With Retry-After it is a rate limit.
-bool is_sdk_rejection(const http_client_reply& reply) {
-  if (reply.status == 429) return find_header(reply.headers, "Retry-After").empty();
-  return reply.status == 400 || reply.status == 403 || reply.status == 422;
+bool is_rejection(const http_client_reply& reply, const hub_call& how, bool sdk) {
+  if (!how.reads_rejections) return false;
+  if (reply.status == 429) return sdk && find_header(reply.headers, "Retry-After").empty();
+  return reply.status == 400 || reply.status == 403 || reply.status == 422 || (reply.status == 401 && how.may_be_denied);
 }
 }  // namespace
+
+failure rejection(std::string_view what, int status) {
+  return {ec::forbidden, "HiveHub rejects " + std::string(what) + " (status " + std::to_string(status) + ")"};
+}
 
 hub_line::hub_line(std::string_view operation, http_client& http, const hub_settings& config, const clock& time, metric_registry& metrics)
     : operation_(operation),
@@ -53,7 +58,7 @@ hub_line::hub_line(std::string_view operation, http_client& http, const hub_sett
 
 bool hub_line::open() {
   const std::lock_guard lock(mutex_);
-  return breaker_.open() || now_ms() < held_until_ms_;
+  return breaker_.state(now_ms()) != breaker_state::closed || now_ms() < held_until_ms_;
 }
 
 bool hub_line::may_warn() {
@@ -90,50 +95,58 @@ std::int64_t hub_line::held_back_ms() {
   return std::max<std::int64_t>(0, held_until_ms_ - now_ms());
 }
 
-bool hub_line::may_call() {
+std::optional<item_breakers::permit> hub_line::may_call(std::string_view item) {
   const std::lock_guard lock(mutex_);
-  return breaker_.admits(now_ms());
+  return breaker_.admit(item, now_ms());
 }
 
-void hub_line::called(bool hub_well) {
+void hub_line::called(const item_breakers::permit& permit, bool hub_well) {
   const std::lock_guard lock(mutex_);
-  hub_well ? breaker_.succeeded(now_ms()) : breaker_.failed(now_ms());
+  breaker_.finish(permit, hub_well, now_ms());
 }
 
-boost::asio::awaitable<result<void>> hub_line::call(http_client_request request, reader read, std::string trace) {
+boost::asio::awaitable<result<void>> hub_line::call(http_client_request request, reader read, hub_call how) {
+  if (how.item.empty()) how.item = request.url.target;
   const bool own_key = !request.headers.empty();
   auto headers = config_.sdk ? hub_sdk::headers(config_.service_api_key)
                              : hub_headers(config_.service_api_key, config_.service_name, request.method == "POST" && !own_key);
   for (auto& [name, value] : headers)
     request.headers.push_back({std::move(name), std::move(value)});
-  if (!trace.empty()) request.headers.push_back({"traceparent", std::move(trace)});
+  if (!how.trace.empty()) request.headers.push_back({"traceparent", how.trace});
   request.answer_bytes_max = config_.sdk ? sdk_answer_bytes_max : answer_bytes_max;
   const auto until_ms = now_ms() + config_.inline_deadline_ms;
   attempt made;
   for (int n = 0; n <= config_.retries; ++n) {
     if (const auto held_ms = held_back_ms(); n > 0 || held_ms > 0) {
-      if (held_ms > 0 && now_ms() + held_ms >= until_ms) co_return unavailable("HiveHub asked to wait (Retry-After)");
+      if (held_ms > 0 && now_ms() + held_ms >= until_ms) co_return unavailable(how.item, "HiveHub asked to wait (Retry-After)");
       const auto pause_ms = std::max(held_ms, n > 0 ? backoff_ms(n) : 0);
       if (now_ms() + pause_ms >= until_ms) break;
       co_await sleep_for(std::chrono::milliseconds(pause_ms));
     }
-    if (!may_call()) co_return unavailable("the circuit breaker is open");
-    request.timeout_ms = static_cast<int>(std::clamp<std::int64_t>(until_ms - now_ms(), 1, config_.timeout_ms));
-    made = co_await try_once(request, read);
-    called(made.hub_well);
-    if (made.outcome || !made.worth_repeating) break;
+    const auto permit = may_call(how.item);
+    if (!permit) co_return unavailable(how.item, "the circuit breaker is open");
+    request.timeout_ms = config_.timeout_ms;
+    if (how.inline_only) request.timeout_ms = static_cast<int>(std::clamp<std::int64_t>(until_ms - now_ms(), 1, config_.timeout_ms));
+    try {
+      made = co_await try_once(request, read, how);
+    } catch (const std::exception& e) {
+      made = {failure::internal(e.what())};
+    }
+    called(*permit, made.hub_well);
+    if (made.outcome || !made.worth_repeating || !how.repeatable) break;
   }
-  if (!made.outcome) co_return unavailable(made.outcome.error().log_text);
+  if (!made.outcome) co_return unavailable(how.item, made.outcome.error().log_text);
   co_return result<void>();
 }
 
-boost::asio::awaitable<hub_line::attempt> hub_line::try_once(const http_client_request& request, const reader& read) {
+boost::asio::awaitable<hub_line::attempt> hub_line::try_once(const http_client_request& request, const reader& read,
+                                                             const hub_call& how) {
   auto copy = request;
   ++attempts_;
   const auto began_us = time_.steady_us();
   const auto reply = co_await http_.call(std::move(copy));
   seconds_.observe(static_cast<double>(time_.steady_us() - began_us) / 1e6);
-  if (reply) co_return judge(request, *reply, read);
+  if (reply) co_return judge(request, *reply, read, how);
   calls_.counter({std::string(operation_), "no answer"}).add();
   attempt made;
   made.worth_repeating = true;
@@ -141,15 +154,17 @@ boost::asio::awaitable<hub_line::attempt> hub_line::try_once(const http_client_r
   co_return made;
 }
 
-hub_line::attempt hub_line::judge(const http_client_request& request, const http_client_reply& reply, const reader& read) {
+hub_line::attempt hub_line::judge(const http_client_request& request, const http_client_reply& reply, const reader& read,
+                                  const hub_call& how) {
   calls_.counter({std::string(operation_), std::to_string(reply.status)}).add();
   attempt made;
   const bool no_route = reply.status == 404 && !is_hub_not_found(reply.body);
   route_missing_ = no_route;
-  const bool rejected = config_.sdk && is_sdk_rejection(reply);
+  const bool rejected = is_rejection(reply, how, config_.sdk);
   if (rejected && reply.status == 403 && may_warn())
     log_event(log_level::warn, "hub", "HiveHub denies the service key this call (403)", {{"path", request.url.target}});
   if (rejected || (reply.status == 404 && !no_route) || reply.status == 409 || (reply.status >= 200 && reply.status < 300)) {
+    if (!rejected) key_taken_us_ = time_.steady_us();
     made.outcome = read(reply);
     made.worth_repeating = true;
     made.hub_well = made.outcome.has_value();
@@ -158,6 +173,7 @@ hub_line::attempt hub_line::judge(const http_client_request& request, const http
   if (no_route) log_missing_route(request);
   if (reply.status == 429 || reply.status >= 500) hold_back(reply);
   // 401 is about our service key, never about the user's.
+  if (reply.status == 401) key_rejected_us_ = time_.steady_us();
   if (reply.status == 401 && may_warn())
     log_event(log_level::error, "hub", "HiveHub refuses the service key (hub.service_api_key)");
   failure f(ec::io_error);
@@ -168,19 +184,14 @@ hub_line::attempt hub_line::judge(const http_client_request& request, const http
   return made;
 }
 
-failure hub_line::broke_down(std::string what) {
-  called(false);
-  return unavailable(std::move(what));
-}
-
-failure hub_line::unavailable(std::string log_text) {
+failure hub_line::unavailable(std::string_view item, std::string log_text) {
   if (may_warn())
     log_event(log_level::warn, "hub", "HiveHub does not answer", {{"operation", operation_}, {"why", log_text}});
   failure f(ec::hub_unavailable);
   if (route_missing_) f.message = hub_routes_missing;
   f.log_text = std::move(log_text);
   const std::lock_guard lock(mutex_);
-  const auto wait_ms = std::max(breaker_.retry_ms(now_ms()), held_until_ms_ - now_ms());
+  const auto wait_ms = std::max(breaker_.retry_ms(item, now_ms()), held_until_ms_ - now_ms());
   f.retry_after_seconds = static_cast<int>(std::max<std::int64_t>(1, (wait_ms + 999) / 1000));
   return f;
 }

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "actors/runtime/task_group.hpp"
+#include "base/log.hpp"
 #include "net/hub/expiring_cache.hpp"
 #include "net/hub/hub_line.hpp"
 #include "net/hub/hub_wire.hpp"
@@ -46,6 +47,11 @@ class hub_question {
     const std::lock_guard lock(mutex_);
     answers_.put(id, std::move(value), now_ms());
   }
+  /// The part of an answer on its way that has arrived. It serves those who cannot wait for the rest.
+  void offer(const Key& id, Value part) {
+    const std::lock_guard lock(mutex_);
+    if (const auto out = flights_.find(id); out != flights_.end()) out->second.part = std::move(part);
+  }
   /// What is known for which `outdated(key, value)` holds has to be asked again. An answer that is on its way may be older than
   /// the news: it serves those who wait for it and is not kept.
   template <class Outdated>
@@ -61,13 +67,20 @@ class hub_question {
   using waiter = std::shared_ptr<answers<verdict>>;
   struct flight {
     std::vector<waiter> waiting;
+    std::int64_t began_ms = 0;
+    std::optional<Value> part;
     bool keep = true;
   };
   static constexpr std::size_t flights_max = 256;  ///< calls at a time: each has a connection
   static constexpr int stale_wait_ms = 250;        ///< who is known shall not wait long for a hub that hangs
 
   std::int64_t now_ms() const { return time_.steady_us() / 1000; }
-  bool join(const Key& id, call make, waiter waiting, const boost::asio::any_io_executor& executor);
+  int join(const Key& id, call make, waiter waiting, const boost::asio::any_io_executor& executor);
+  std::optional<Value> offered(const Key& id) {
+    const std::lock_guard lock(mutex_);
+    const auto out = flights_.find(id);
+    return out == flights_.end() ? std::nullopt : out->second.part;
+  }
   boost::asio::awaitable<void> fly(Key id, call make);
   void land(const Key& id, const result<verdict>& outcome);
 
@@ -90,12 +103,13 @@ boost::asio::awaitable<result<Value>> hub_question<Key, Value, Hash>::ask(Key id
   const bool stale = so_far.age == freshness::stale;
   auto waiting = std::make_shared<answers<verdict>>(1);
   result<verdict> said = failure(ec::hub_unavailable);
-  if (join(id, std::move(make), waiting, executor)) {
-    if (!waiting->ready()) co_await completion::wait(waiting, stale ? std::min(stale_wait_ms, wait_ms_) : wait_ms_);
+  if (const int left_ms = join(id, std::move(make), waiting, executor); left_ms > 0) {
+    if (!waiting->ready()) co_await completion::wait(waiting, stale ? std::min(stale_wait_ms, left_ms) : left_ms);
     said = waiting->take_one(ec::hub_unavailable);
   }
   if (said && said->refusal) co_return *said->refusal;
   if (said) co_return std::move(said->value);
+  if (auto part = offered(id)) co_return std::move(*part);
   if (stale) {
     stale_served_.add();
     line_.warn_of_stale_answers();
@@ -107,20 +121,24 @@ boost::asio::awaitable<result<Value>> hub_question<Key, Value, Hash>::ask(Key id
   co_return why;
 }
 
-/// Waits for the one call that is out for this, or makes it; `waiting` may be null. False: too many are out.
+/// Joins the one call that is out for this, or makes it; `waiting` may be null. Returns how long it is worth waiting
+/// for: 0 if that call is overdue, or too many are out.
 template <class Key, class Value, class Hash>
-bool hub_question<Key, Value, Hash>::join(const Key& id, call make, waiter waiting,
-                                          const boost::asio::any_io_executor& executor) {
+int hub_question<Key, Value, Hash>::join(const Key& id, call make, waiter waiting,
+                                         const boost::asio::any_io_executor& executor) {
   {
     const std::lock_guard lock(mutex_);
-    if (flights_.size() >= flights_max && !flights_.contains(id)) return false;
+    if (flights_.size() >= flights_max && !flights_.contains(id)) return 0;
     const auto [out, first] = flights_.try_emplace(id);
+    if (first) out->second.began_ms = now_ms();
+    const auto left_ms = out->second.began_ms + wait_ms_ - now_ms();
+    if (!first && left_ms <= 0) return 0;
     if (!first && waiting) joined_.add();
     if (waiting) out->second.waiting.push_back(std::move(waiting));
-    if (!first) return true;
+    if (!first) return static_cast<int>(left_ms);
   }
   spawn_logged(executor, "hub", [this, id, make = std::move(make)] { return fly(id, make); });
-  return true;
+  return wait_ms_;
 }
 
 template <class Key, class Value, class Hash>
@@ -129,8 +147,9 @@ boost::asio::awaitable<void> hub_question<Key, Value, Hash>::fly(Key id, call ma
   try {
     outcome = co_await make();
   } catch (const std::exception& e) {
-    // Whoever waits must hear of it, and a probe that the breaker let through has failed.
-    outcome = line_.broke_down(e.what());
+    // Whoever waits must hear of it.
+    outcome = failure(ec::hub_unavailable);
+    log_event(log_level::error, "hub", "A question to HiveHub failed", {{"why", e.what()}});
   }
   land(id, outcome);
 }

@@ -13,6 +13,7 @@
 namespace waggle {
 
 /// Messages of the node that `wagglectl doctor` recognises.
+inline constexpr std::string_view hub_key_rejected = "HiveHub rejects the service key; check hub.service_api_key";
 inline constexpr std::string_view hub_routes_missing = "HiveHub lacks a route that this node calls; check hub.protocol and hub.api_url";
 inline constexpr std::string_view hub_keys_unsupported = "This node cannot validate HiveHub keys; go through the HiveHub gateway, or use a key that Waggle issued";
 

@@ -44,6 +44,19 @@ std::vector<std::string> permissions_named(std::string word) {
   return {};
 }
 
+result<graph_totals> read_graph_figures(std::string_view body, std::string_view nodes, std::string_view relationships,
+                                        std::string_view storage_mib) {
+  json_parser parser;
+  const auto quota = root_of(parser, body)["quota"];
+  graph_totals figures;
+  std::uint64_t mib = 0;
+  if (!quota[nodes].get_uint64(figures.nodes) || !quota[relationships].get_uint64(figures.relationships) ||
+      !quota[storage_mib].get_uint64(mib))
+    return unexpected("DatabaseInfo");
+  figures.bytes = std::min(mib, UINT64_MAX >> 20) << 20;
+  return figures;
+}
+
 }  // namespace
 
 std::vector<std::pair<std::string, std::string>> headers(std::string_view service_key) {
@@ -155,15 +168,11 @@ result<bool> read_success(std::string_view body) {
 }
 
 result<graph_totals> read_graph_limits(std::string_view body) {
-  json_parser parser;
-  const auto quota = root_of(parser, body)["quota"];
-  graph_totals most;
-  std::uint64_t mib = 0;
-  if (!quota["max_nodes"].get_uint64(most.nodes) || !quota["max_relationships"].get_uint64(most.relationships) ||
-      !quota["storage_limit_mb"].get_uint64(mib))
-    return unexpected("DatabaseInfo");
-  most.bytes = std::min(mib, UINT64_MAX >> 20) << 20;
-  return most;
+  return read_graph_figures(body, "max_nodes", "max_relationships", "storage_limit_mb");
+}
+
+result<graph_totals> read_graph_usage(std::string_view body) {
+  return read_graph_figures(body, "current_nodes", "current_relationships", "storage_used_mb");
 }
 
 }  // namespace waggle::hub_sdk

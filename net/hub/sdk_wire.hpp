@@ -13,6 +13,10 @@ namespace waggle::hub_sdk {
 using uuid = std::array<std::uint8_t, 16>;
 inline constexpr std::string_view access_keys_path = "/api/internal/access-keys";
 
+inline constexpr int status_not_found = 404, status_conflict = 409, status_over_quota = 429;
+
+constexpr bool is_success(int status) { return status / 100 == 2; }
+
 struct request {
   std::string_view method;
   std::string target, body;
@@ -48,5 +52,18 @@ result<said_limit> read_vector_limit(std::string_view body, const tenant_id& use
 result<uuid> read_created(std::string_view body);
 result<bool> read_success(std::string_view body);
 result<graph_totals> read_graph_limits(std::string_view body);
+/// HiveHub gives the bytes in whole MiB.
+result<graph_totals> read_graph_usage(std::string_view body);
+
+/// A body reader that stores `parse(body, arguments...)` in `out`.
+template <class T, class Parse, class... Arguments>
+auto into(T& out, Parse parse, Arguments... arguments) {
+  return [&out, parse, arguments...](std::string_view body) -> result<void> {
+    auto parsed = parse(body, arguments...);
+    if (!parsed) return parsed.error();
+    out = std::move(*parsed);
+    return {};
+  };
+}
 
 }  // namespace waggle::hub_sdk

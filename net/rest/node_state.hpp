@@ -36,8 +36,10 @@ class node_state {
 
   /// connected, disconnected, or disabled in standalone mode.
   std::function<std::string()> hub_connection = [] { return std::string("disabled"); };
-  /// "" unless HiveHub seems to speak another protocol.
+  /// "" unless HiveHub seems to speak another protocol, or rejects the service key.
   std::function<std::string()> hub_fault = [] { return std::string(); };
+  /// "" unless usage is rejected or overdue. It names tenants, so it is for operators only.
+  std::function<std::string()> usage_fault = [] { return std::string(); };
 
   const membership* members = nullptr;  ///< none on a single node
 

@@ -314,7 +314,7 @@ constexpr route_schema schemas[] = {
     {"POST /hub/migration/finish", "Migration", "{plan_id: string}", ""},
     {"GET /hub/migration/{plan_id}", "object", "", ""},
     // nodes
-    {"GET /cluster/health", "{status: string, cluster_mode: boolean, hivehub_connection: string, hivehub_protocol?: string, hivehub_error?: string, uptime_seconds: integer, version: string, nodes_total: integer, nodes_healthy: integer}", "", ""},
+    {"GET /cluster/health", "{status: string, cluster_mode: boolean, hivehub_connection: string, hivehub_protocol?: string, hivehub_error?: string, usage_error?: string, uptime_seconds: integer, version: string, nodes_total: integer, nodes_healthy: integer}", "", ""},
     {"GET /cluster/damage", "{nodes: [{name: string, answered: boolean, stalled_groups: [integer], total: integer, damage: [{kind: string, tenant: string | null,"
      " collection: string | null, collection_id: string | null, file: string | null, detail: string, since: string}]}]}", "", ""},
     {"POST /cluster/scrub", "Scrub", "", "node?: string"},

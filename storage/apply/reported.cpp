@@ -11,15 +11,14 @@
 namespace waggle {
 namespace {
 using kv_family::meta;
-}
 
-result<std::optional<frozen_usage>> freeze_usage(const kv_store& kv, const tenant_id& owner) {
+result<std::optional<frozen_usage>> usage_now(const kv_store& kv, const tenant_id& owner, bool while_reporting) {
   const auto snapshot = kv.snapshot(owner);
   const write_overlay store(kv, snapshot.get());
   // Without a database of its own any more the tenant has an account, and no collections.
   auto account = snapshot ? load_account(store, owner) : known_account(store, owner);
   if (!account) return account.error();
-  if (!*account || (*account)->reporting || (*account)->now.position <= (*account)->reported.position)
+  if (!*account || ((*account)->reporting && !while_reporting) || (*account)->now.position <= (*account)->reported.position)
     return std::optional<frozen_usage>();
   frozen_usage out{(*account)->now, {}};
   if (out.mark.collections == 0) return std::optional(std::move(out));
@@ -34,6 +33,10 @@ result<std::optional<frozen_usage>> freeze_usage(const kv_store& kv, const tenan
   out.held = std::move(*held);
   return std::optional(std::move(out));
 }
+}  // namespace
+
+result<std::optional<frozen_usage>> freeze_usage(const kv_store& kv, const tenant_id& owner) { return usage_now(kv, owner, false); }
+result<std::optional<frozen_usage>> newest_usage(const kv_store& kv, const tenant_id& owner) { return usage_now(kv, owner, true); }
 
 result<reported_collections> collections_held(const write_overlay& store, const tenant_keyspace& keys,
                                               const counters_reader& counters) {

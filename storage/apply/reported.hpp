@@ -24,6 +24,8 @@ struct frozen_usage {
 };
 /// None where HiveHub knows everything, or a report is on its way.
 result<std::optional<frozen_usage>> freeze_usage(const kv_store& kv, const tenant_id& owner);
+/// The same, also while a report is on its way.
+result<std::optional<frozen_usage>> newest_usage(const kv_store& kv, const tenant_id& owner);
 
 /// By id; collections under one id are one. `counters` says what a shard holds.
 using counters_reader = std::function<result<shard_counters>(const collection_record& collection, shard_id shard)>;

@@ -76,7 +76,7 @@ def test_what_waits_is_sent_when_the_node_stops(telling):
 @pytest.mark.parametrize("fault", [{"kind": "status", "status": 500}, {"kind": "hang"}, {"kind": "status", "status": 404}],
                          ids=lambda f: " ".join(str(v) for v in f.values()))
 def test_the_oldest_go_while_hub_takes_none(telling, fault):
-    world = telling(**{"hub.inline_deadline_ms": "500", "hub.circuit_breaker.open_seconds": "1", "hub.circuit_breaker.max_open_seconds": "1"})
+    world = telling(**{"hub.inline_deadline_ms": "500", "hub.timeout_seconds": "1", "hub.circuit_breaker.open_seconds": "1", "hub.circuit_breaker.max_open_seconds": "1"})
     world.hub.fault(operation="ship_logs", **fault)
     client = world.client("acme")
     for _ in range(1300):

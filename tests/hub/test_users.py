@@ -79,7 +79,7 @@ FAULTS = {"status 500": {"kind": "status", "status": 500}, "hang": {"kind": "han
 @pytest.mark.parametrize("fault", FAULTS)
 def test_hub_outage(start_world, fault):
     """hub.md §5: what was said last holds; of whom nothing was ever said, HiveHub's own service has vouched."""
-    world = start_world(**{"hub.cache.user_ttl_seconds": "1", "hub.inline_deadline_ms": "400",
+    world = start_world(**{"hub.cache.user_ttl_seconds": "1", "hub.inline_deadline_ms": "400", "hub.timeout_seconds": "1",
                            "hub.circuit_breaker.open_seconds": "1", "hub.cache.stale_max_seconds": "0"})
     acme, birch = world.users["acme"], world.users["birch"]
     world.hub.act("users", acme, "suspend")

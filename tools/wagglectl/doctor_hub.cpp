@@ -10,6 +10,7 @@
 namespace waggle::ctl {
 namespace {
 
+constexpr std::size_t usage_error_bytes_max = 1000;
 constexpr const char* hub_check = "hub protocol";
 constexpr const char* probe_remedy = "run doctor with the node's --config and environment to probe HiveHub";
 
@@ -58,24 +59,20 @@ finding probe_hub(hub_settings hub, int timeout_ms) {
           "check hub.api_url and hub.service_api_key"};
 }
 
-std::optional<finding> ask_node_about_hub(command_context& context) {
-  http_request request;
-  request.target = "/cluster/health";
-  const auto response = context.api().raw(request);
-  if (!response) return std::nullopt;
-  json_parser parser;
-  const auto health = parser.parse(response->body);
-  if (!health) return std::nullopt;
+/// `response` is that of /cluster/health, and `health` its body.
+std::optional<finding> judge_nodes_view(const http_response& response, json_value health) {
   // The operator's own key meets the missing route too, and then the 503 says so.
-  if (response->body.find(hub_routes_missing) != std::string::npos) {
-    const bool sdk = text_of((*health)["hivehub_protocol"]) == "sdk";
+  if (response.body.find(hub_routes_missing) != std::string::npos) {
+    const bool sdk = text_of(health["hivehub_protocol"]) == "sdk";
     return finding{hub_check, verdict::fault, "HiveHub lacks the routes of hub.protocol: " + protocol_name(sdk),
                    "set hub.protocol: " + protocol_name(!sdk) + " or correct hub.api_url; " + probe_remedy};
   }
-  if (response->body.find(hub_keys_unsupported) != std::string::npos)
+  if (response.body.find(hub_keys_unsupported) != std::string::npos)
     return finding{hub_check, verdict::warning, "hub.protocol is sdk, so the node accepts no HiveHub key",
                    probe_remedy};
-  const auto connection = text_of((*health)["hivehub_connection"]);
+  if (health["hivehub_error"].is_string())
+    return finding{hub_check, verdict::fault, printable(text_of(health["hivehub_error"])), probe_remedy};
+  const auto connection = text_of(health["hivehub_connection"]);
   if (connection == "connected") return finding{hub_check, verdict::ok, "the node has met no missing route", ""};
   if (connection == "disconnected") return finding{hub_check, verdict::warning, "the node's calls fail", probe_remedy};
   return std::nullopt;
@@ -84,12 +81,21 @@ std::optional<finding> ask_node_about_hub(command_context& context) {
 }  // namespace
 
 void examine_hub(command_context& context, const std::string& config_file, std::vector<finding>& out) {
+  http_request request;
+  request.target = "/cluster/health";
+  const auto response = context.api().raw(request);
+  json_parser parser;
+  const auto parsed = parser.parse(response ? response->body : std::string());
+  const auto health = parsed ? *parsed : json_value();
+  if (const auto unbilled = text_of(health["usage_error"]); !unbilled.empty())
+    out.push_back({"usage reports", verdict::fault, printable(unbilled, usage_error_bytes_max),
+                   "the node keeps and resends the usage; see the runbook 'Usage reports are stuck'"});
   const auto node = node_settings(config_file);
   if (!node && !config_file.empty())
     out.push_back({hub_check, verdict::fault, node.error().message, "name the node's configuration file"});
   else if (node && node->hub.enabled && !node->hub.service_api_key.empty())
     out.push_back(probe_hub(node->hub, context.client.timeout_ms));
-  else if (auto seen = ask_node_about_hub(context))
+  else if (auto seen = response ? judge_nodes_view(*response, health) : std::nullopt)
     out.push_back(std::move(*seen));
 }
 

@@ -56,7 +56,7 @@ result<std::unique_ptr<authenticator>> node::hub_door() {
   access_->hub = std::move(*hub);
   auto door = hub_authenticator::make(*access_->hub, config_, clock_, metrics_);
   if (!door) return door.error();
-  state_.hub_fault = [this] { return std::string(access_->hub->routes_missing() ? hub_routes_missing : ""); };
+  state_.hub_fault = [this] { return std::string(access_->hub->fault()); };
   state_.hub_connection = [this] { return std::string(access_->hub->reachable() ? "connected" : "disconnected"); };
   log_event(log_level::info, "hub", "HiveHub integration initialized", {{"url", config_.hub.api_url}});
   log_event(log_level::warn, "hub",
@@ -72,6 +72,7 @@ result<std::unique_ptr<authenticator>> node::hub_door() {
   };
   const bool stable_name = !card_ && !config_.cluster.node_id.empty();  // a container's host name changes
   data_->usage->connect(*access_->hub, {*cluster_id, state_.node_id, config_.hub.service_name, stable_name}, erased);
+  state_.usage_fault = [this] { return data_->usage->unacked->fault(); };
   return std::unique_ptr<authenticator>(std::move(*door));
 }
 

@@ -138,6 +138,12 @@ def test_settings_of_the_other_protocol_are_refused(start, key, value):
         start({key: value})
 
 
+@pytest.mark.parametrize("environment, closed", [(SdkHub.environment, True), (ENVIRONMENT, False)])
+def test_a_node_that_no_credential_can_enter_says_so(hub, make_node, environment, closed):
+    log = make_node(hub.settings(), environment).start().log_path.read_text()
+    assert bool(re.search("No credential can enter.*allow_literal_true.*allowed_peers", log)) == closed
+
+
 def test_limits_hold_before_and_after_registration_and_in_an_outage(hub, start):
     node = start()
     user = hub.user("acme", collection_count=1, vector_count=5, node_count=2, relationship_count=1, graph_storage_mb=3)

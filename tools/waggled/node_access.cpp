@@ -25,6 +25,16 @@ result<std::string> cluster_id_of(const std::string& data_dir) {
   return id;
 }
 
+/// HiveHub's SDK validates no keys, so a tenant needs the gateway or a local account.
+void warn_if_nobody_can_enter(const settings& config) {
+  const auto& inbound = config.inbound;
+  const bool has_gateway = !inbound.secrets.empty() || !inbound.signing_secrets.empty() || inbound.allow_literal_true;
+  if (config.hub.sdk && !config.auth.enabled && !has_gateway)
+    log_event(log_level::error, "hub",
+              "No credential can enter this node. For HiveHub's gateway set hub.inbound.secrets, or "
+              "hub.inbound.allow_literal_true with hub.inbound.allowed_peers; for keys set auth.enabled");
+}
+
 }  // namespace
 
 result<void> node::open_door() {
@@ -38,6 +48,7 @@ result<void> node::open_door() {
     log_event(log_level::info, "hub", "Hub integration disabled");
     return {};
   }
+  warn_if_nobody_can_enter(config_);
   auto hub = hub_door();
   if (!hub) return hub.error();
   if (local && config_.hub.sdk)

@@ -107,6 +107,7 @@ void hub_line::called(const item_breakers::permit& permit, bool hub_well) {
 
 boost::asio::awaitable<result<void>> hub_line::call(http_client_request request, reader read, hub_call how) {
   if (how.item.empty()) how.item = request.url.target;
+  request.repeatable = how.repeatable;
   const bool own_key = !request.headers.empty();
   auto headers = config_.sdk ? hub_sdk::headers(config_.service_api_key)
                              : hub_headers(config_.service_api_key, config_.service_name, request.method == "POST" && !own_key);

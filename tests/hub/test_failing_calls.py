@@ -165,7 +165,7 @@ def test_a_rejected_service_key_degrades_the_node(make_hub, start, protocol):
     hub.fault("reject_key")
     through_gateway(node, user).ok("GET", "/collections")
     assert "hub.service_api_key" in health(node)["hivehub_error"]
-    assert node.client().get("/health").json()["status"] == "degraded"
+    assert node.client(headers=OPERATOR).get("/health").json()["status"] == "degraded"
     hub.heal()
     through_gateway(node, user).ok("GET", "/collections")
     assert health(node)["status"] == "healthy"

@@ -5,6 +5,7 @@ import subprocess
 
 import pytest
 from cluster_world import INBOUND_SECRET
+from loopback_hub import closed_url
 from mock_hub import SERVICE_KEY
 from node import built
 from test_limits import SIGNING_ENVIRONMENT
@@ -60,15 +61,18 @@ def test_as_text(world, ctl):
     assert code == 0 and "TENANT" in said and world.users["birch"] in said and world.keys["acme"]["key"] not in said
 
 
-def test_what_can_go_wrong(world, ctl):
+def test_what_can_go_wrong(world, ctl, tmp_path):
     key = world.keys["acme"]["id"]
     assert ctl("show", "no-such-key")[0] == 5
     assert ctl("list", environment={"HIVEHUB_SERVICE_API_KEY": "x" * 20})[0] == 4
     code, said = ctl("list", environment={"HIVEHUB_SERVICE_API_KEY": None})
     assert code == 2 and "service key" in said
-    code, said = ctl("list", environment={"HIVEHUB_API_URL": "http://127.0.0.1:1"})
+    with closed_url() as url:
+        code, said = ctl("list", environment={"HIVEHUB_API_URL": url})
     assert code == 3 and "HIVEHUB_API_URL" in said
-    code, said = ctl("list", environment={"HIVEHUB_API_URL": "http://hub.example"})
+    (tmp_path / "hub.test").write_text("127.0.0.1")
+    resolver = {"LD_PRELOAD": str(built("tests/support/fake_dns.so")), "FAKE_DNS_DIR": str(tmp_path)}
+    code, said = ctl("list", environment={"HIVEHUB_API_URL": f"http://hub.test:{world.hub.port}", **resolver})
     assert code == 2 and "plain http" in said, "the service key is not sent in clear"
     # Nothing is revoked that the node would not hear of.
     assert ctl("revoke", key, "--yes", environment={"HIVEHUB_INBOUND_SERVICE_SECRET": None})[0] == 2

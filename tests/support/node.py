@@ -13,6 +13,7 @@ import time
 import weakref
 
 from client import Client, Disconnected
+from loopback_hub import refuse_other_hubs
 
 REPOSITORY = pathlib.Path(__file__).resolve().parents[2]
 TENANT = "00000000-0000-0000-0000-000000000000"  # the implicit tenant of a standalone node
@@ -63,6 +64,7 @@ class Node:
     def spawn(self):
         """Starts the process and returns at once."""
         assert self.process is None or self.process.poll() is not None, "already running"
+        refuse_other_hubs(self.command(), {**os.environ, **self.environment})
         self._log_start = self.log_path.stat().st_size if self.log_path.exists() else 0
         self.port = None
         with open(self.log_path, "ab") as log:

@@ -76,6 +76,7 @@ def test_the_packaged_chart_passes_lint_and_has_the_alerts(environment, render, 
         ({"image": {"tag": "v1\n  command: [sh]"}}, "tag"),
         ({"secretFiles": {"../$(POD_NAME)": {"secret": "a", "key": "b"}}}, "POD_NAME"),
         ({"hivehub": {"url": "https://hub.test/${WAGGLE_AUTH__JWT_SECRET}"}}, "url"),
+        ({"hivehub": {"protocol": "grpc"}}, "protocol"),
         ({"hivehub": {"enabled": True}}, "needs hivehub.existingSecret"),
         ({"hivehub": {"enabled": True, "existingSecret": "a"}, "localTenants": True}, "exclude each other"),
         ({"backup": {"s3": {"bucket": "a"}}}, "needs backup.s3.endpoint"),
@@ -141,6 +142,13 @@ def test_the_node_reads_free_form_settings(render, tmp_path):
     effective = yaml.safe_load(run(*command, "--check-config", env=variables))
     for section, keys in config.items():
         assert {key: effective[f"{section}.{key}"] for key in keys} == keys
+
+
+def test_the_hub_protocol_is_left_to_the_node_unless_it_is_named(render):
+    hub = {"enabled": True, "existingSecret": "a"}
+    assert "protocol" not in config_of(render({"hivehub": hub}))["hub"]
+    for values in ({"hivehub": hub | {"protocol": "sdk"}}, {"hivehub": hub, "config": {"hub": {"protocol": "sdk"}}}):
+        assert config_of(render(values))["hub"]["protocol"] == "sdk"
 
 
 def test_only_a_change_of_the_configuration_changes_the_pod(render):

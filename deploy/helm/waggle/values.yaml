@@ -25,6 +25,8 @@ localTenants: false
 hivehub:
   enabled: false
   url: https://api.hivehub.cloud
+  # auto, paths or sdk. With auto, each node asks HiveHub.
+  protocol: auto
   # A Secret with the key service-api-key, and optionally inbound-secret and signing-secret.
   existingSecret: ""
 

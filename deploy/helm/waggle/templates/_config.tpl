@@ -26,6 +26,9 @@ cluster:
 hub:
   enabled: true
   api_url: {{ toJson .Values.hivehub.url }}
+  {{- if ne (.Values.hivehub.protocol | default "auto") "auto" }}
+  protocol: {{ .Values.hivehub.protocol }}
+  {{- end }}
 {{- end }}
 {{- if .Values.embedder.enabled }}
 embedding:

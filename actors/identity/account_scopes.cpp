@@ -41,7 +41,7 @@ result<void> check_new_owner(const identity_book& book, const std::optional<tena
     return failure::validation("operator", "is accepted only in multi-tenant mode (cluster.enabled)");
   if (as_operator && tenant) return failure::validation("operator", "can't be true for an account of a tenant");
   if (!policy.cluster_mode || as_operator || tenant) return {};
-  if (policy.may_bind_tenants)
+  if (policy.may_bind_tenants())
     return failure::validation("tenant_id", "is required, or operator: true for an account that acts for every tenant");
   return failure::validation("operator",
                              "must be true: HiveHub issues tenants' keys, so a local account acts for every tenant");
@@ -87,9 +87,10 @@ result<void> account_scopes::check_binding(const std::optional<tenant_id>& prese
                                            const std::optional<tenant_id>& wanted) const {
   if (present && present != wanted)
     return failure(ec::conflict, "The account belongs to tenant " + to_string(*present) + "; create a new one instead");
-  if (wanted && !book_.policy().may_bind_tenants)
-    return failure(ec::forbidden, "Tenants' keys are issued by HiveHub; create one there, and remove this account",
-                   R"({"reason":"keys_issued_by_hub"})");
+  if (wanted && !book_.policy().may_bind_tenants())
+    return book_.policy().unless_undecided(
+        failure(ec::forbidden, "Tenants' keys are issued by HiveHub; create one there, and remove this account",
+                R"({"reason":"keys_issued_by_hub"})"));
   return {};
 }
 

@@ -2,6 +2,7 @@
 // Local keys, users and revoked tokens as the log has them: the live copy that requests are checked against. The group hands
 // in every change before its writer is answered, so a revocation holds when its 200 is sent. Any thread; time is an argument.
 #include <atomic>
+#include <functional>
 #include <map>
 #include <memory>
 #include <shared_mutex>
@@ -14,6 +15,8 @@
 #include "actors/identity/key_usage.hpp"
 #include "actors/identity/local_key.hpp"
 #include "auth/principal.hpp"
+#include "base/error.hpp"
+#include "config/hub_protocol.hpp"
 #include "storage/apply/record_change.hpp"
 
 namespace waggle {
@@ -21,10 +24,20 @@ namespace waggle {
 /// What of the configuration decides who a local key or user is.
 struct local_identity_policy {
   bool cluster_mode = false;  ///< else everybody belongs to the implicit tenant
-  bool may_bind_tenants = false;  ///< keys and users of tenants: where no hub vouches for them
   rate_limits key_limits;     ///< of keys that have none of their own
   bool read_write_manages_collections = true;
   bool local_trust = false;  ///< `cluster.trust: local`, under which every new key has a tenant
+  std::function<hub_protocol()> hub = [] { return hub_protocol::paths; };  ///< what HiveHub speaks, if there is one
+
+  /// Keys and users of tenants: where no hub vouches for them.
+  bool may_bind_tenants() const { return local_trust || (cluster_mode && hub() == hub_protocol::sdk); }
+  /// `refusal`, which follows from `!may_bind_tenants()`, or HUB_UNAVAILABLE if that may still change.
+  failure unless_undecided(failure refusal) const {
+    if (!cluster_mode || hub() != hub_protocol::unknown) return refusal;
+    failure why(ec::hub_unavailable, "HiveHub has not yet shown whether it issues tenants' keys; retry, or set hub.protocol");
+    why.retry_after_seconds = 1;
+    return why;
+  }
 };
 
 struct live_key {

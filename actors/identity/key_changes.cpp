@@ -63,8 +63,9 @@ result<std::optional<tenant_id>> key_changes::tenant_for(const principal& by,
   }
   if (by.tenant && wanted && wanted != by.tenant) return failure(ec::forbidden);
   const auto tenant = by.tenant ? by.tenant : wanted;
-  if (!policy.may_bind_tenants && tenant) return failure(ec::forbidden, "Tenants' keys are issued by HiveHub; create the key there");
-  if (policy.may_bind_tenants && !tenant) return failure(ec::tenant_required, "tenant_id is required for a key in multi-tenant mode, where operators log in as users");
+  if (!policy.may_bind_tenants() && tenant)
+    return policy.unless_undecided(failure(ec::forbidden, "Tenants' keys are issued by HiveHub; create the key there"));
+  if (policy.may_bind_tenants() && !tenant) return failure(ec::tenant_required, "tenant_id is required for a key in multi-tenant mode, where operators log in as users");
   return tenant;
 }
 

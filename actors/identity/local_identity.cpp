@@ -49,7 +49,6 @@ task_group::task create_user(user_changes& users, const identity_book& book, pri
 local_identity_policy local_policy_of(const settings& config) {
   local_identity_policy policy;
   policy.cluster_mode = config.cluster.enabled;
-  policy.may_bind_tenants = config.cluster.enabled && (!config.hub.enabled || config.hub.sdk);
   policy.local_trust = config.cluster.enabled && !config.hub.enabled;
   policy.key_limits = config.auth.key_limits;
   policy.read_write_manages_collections = config.auth.read_write_manages_collections;

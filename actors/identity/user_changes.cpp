@@ -38,8 +38,9 @@ put_record_op put_user(const std::string& name, const user_record& record, std::
 }  // namespace
 
 result<void> user_changes::may_bind(const std::optional<tenant_id>& tenant) const {
-  if (!tenant || book_.policy().may_bind_tenants) return {};
-  return failure::validation("tenant_id", "is accepted only with cluster.trust: local or hub.protocol: sdk, where tenants have local users");
+  if (!tenant || book_.policy().may_bind_tenants()) return {};
+  return book_.policy().unless_undecided(
+      failure::validation("tenant_id", "is accepted only with cluster.trust: local or hub.protocol: sdk, where tenants have local users"));
 }
 
 boost::asio::awaitable<result<live_user_ptr>> user_changes::create(const principal& by, user_request wanted) {

@@ -80,7 +80,9 @@ boost::asio::awaitable<void> gauge_reports::tell_next(std::shared_ptr<page> queu
 }
 
 hub_api::reply<void> gauge_reports::tell(const tenant_roll::idle& one) {
-  if (with_.config.sdk) co_return co_await report_idle_totals(with_, one);
+  const auto as_totals = co_await with_.hub.takes_totals();
+  if (!as_totals) co_return as_totals.error();
+  if (*as_totals) co_return co_await report_idle_totals(with_, one);
   const auto gone = with_.erased(one.tenant);
   if (gone == erasure::going_on || (gone == erasure::done && one.at.collections == 0)) co_return result<void>();
   auto report = make_gauge_report(with_.identity, one.tenant, one.at, one.held, place_.hour_ms);

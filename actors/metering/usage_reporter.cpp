@@ -16,7 +16,9 @@ namespace waggle {
 namespace {
 
 hub_api::reply<void> send_report(const reporting_services& with, tenant_id tenant, const tenant_record& account) {
-  if (with.config.sdk) co_return co_await report_changed_totals(with, tenant, account);
+  const auto as_totals = co_await with.hub.takes_totals();
+  if (!as_totals) co_return as_totals.error();
+  if (*as_totals) co_return co_await report_changed_totals(with, tenant, account);
   const auto held = co_await with.roll.reported(tenant, account.reporting->position);
   if (!held) co_return held.error();
   if (!with.book.groups().leads(tenant)) co_return failure(ec::conflict);

@@ -29,6 +29,8 @@ class hub_api {
   /// Whether the user may grow by `size`; none if HiveHub does not say. `operation`: create_collection or insert.
   virtual boost::asio::awaitable<std::optional<growth_opinion>> check_quota(tenant_id user, std::string_view operation,
                                                                             std::uint64_t size, std::string trace) = 0;
+  /// Whether usage goes to `report_totals` instead of `report_usage`. HUB_UNAVAILABLE until the protocol is known.
+  virtual reply<bool> takes_totals() = 0;
   /// Succeeds for a duplicate too. TENANT_NOT_FOUND: an unknown user. FORBIDDEN: HiveHub rejects it. After any other
   /// failure the report may or may not have arrived.
   virtual reply<void> report_usage(tenant_id user, std::string body, std::string idempotency_key) = 0;

@@ -8,7 +8,10 @@ namespace {
 /// The tenant in the path, if its lists are this node's to keep.
 result<tenant_id> tenant_of(identity_context& c) {
   if (!c.config.cluster.enabled) return failure(ec::cluster_mode_disabled);
-  if (c.config.hub.enabled && !c.config.hub.sdk) return failure(ec::forbidden, "Tenants' IP rules are managed by HiveHub; read and change them there");
+  if (!c.identity)
+    return failure(ec::forbidden, "Tenants' IP rules are managed by HiveHub; under its SDK's protocol, set auth.enabled to keep them here");
+  if (const auto& policy = c.identity->book().policy(); !policy.may_bind_tenants())
+    return policy.unless_undecided(failure(ec::forbidden, "Tenants' IP rules are managed by HiveHub; read and change them there"));
   return read_tenant_id(c.scope.path_value(0));
 }
 

@@ -93,7 +93,7 @@ answer cluster_health(tenant_admin_context& c) {
   json_writer w(out);
   w.begin_object().member("status", !ready ? "unhealthy" : healthy_node ? "healthy" : "degraded");
   w.member("cluster_mode", c.config.cluster.enabled).member("hivehub_connection", c.node.hub_connection());
-  if (c.config.hub.enabled && c.config.hub.sdk) w.member("hivehub_protocol", "sdk");
+  if (c.config.hub.enabled) w.member("hivehub_protocol", c.node.hub_protocol_name());
   if (!hub_fault.empty()) w.member("hivehub_error", hub_fault);
   if (!usage_fault.empty()) w.member("usage_error", usage_fault);
   w.member("tenant_count", totals ? totals->tenants : 0);

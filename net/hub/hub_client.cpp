@@ -45,8 +45,10 @@ std::size_t hub_client::digest_hash::operator()(const digest& d) const {
   return h;
 }
 
-hub_client::hub_client(const hub_settings& config, const clock& time, status_memory& statuses, metric_registry& metrics)
+hub_client::hub_client(const hub_settings& config, hub_detector& detector, const clock& time, status_memory& statuses,
+                       metric_registry& metrics)
     : config_(config),
+      detector_(detector),
       time_(time),
       statuses_(statuses),
       unchecked_(metrics.counter("waggle_hub_unchecked_users_total",
@@ -105,9 +107,9 @@ void hub_client::register_gauges(metric_registry& metrics) {
       });
 }
 
-result<std::unique_ptr<hub_client>> hub_client::make(const hub_settings& config, const clock& time, status_memory& statuses,
-                                                     metric_registry& metrics) {
-  std::unique_ptr<hub_client> made(new hub_client(config, time, statuses, metrics));
+result<std::unique_ptr<hub_client>> hub_client::make(const hub_settings& config, hub_detector& detector, const clock& time,
+                                                     status_memory& statuses, metric_registry& metrics) {
+  std::unique_ptr<hub_client> made(new hub_client(config, detector, time, statuses, metrics));
   const auto key_path = read_hub_path("validate_key", config.validate_key_path, "POST", config.service_name);
   if (!key_path) return key_path.error();
   auto url = made->url_of(*key_path);
@@ -139,7 +141,8 @@ result<std::unique_ptr<hub_client>> hub_client::make(const hub_settings& config,
 }
 
 std::string_view hub_client::fault() const {
-  if ((config_.sdk ? user_line_ : key_line_).route_missing()) return hub_routes_missing;
+  if (const auto found = detector_.fault(); !found.empty()) return found;
+  if ((protocol() == hub_protocol::sdk ? user_line_ : key_line_).route_missing()) return hub_routes_missing;
   std::int64_t taken_us = 0, rejected_us = 0;
   for (const auto* line : {&key_line_, &user_line_, &quota_line_, &report_line_}) {
     taken_us = std::max(taken_us, line->key_taken_us());
@@ -148,10 +151,10 @@ std::string_view hub_client::fault() const {
   return rejected_us > taken_us ? hub_key_rejected : "";
 }
 
-result<http_client_url> hub_client::url_of(const std::string& path) const {
-  auto base = config_.api_url;
-  while (base.ends_with('/')) base.pop_back();
-  return parse_http_url(base + path);
+boost::asio::awaitable<result<bool>> hub_client::speaks_sdk() {
+  const auto spoken = co_await detector_.known();
+  if (!spoken) co_return spoken.error();
+  co_return *spoken == hub_protocol::sdk;
 }
 
 std::optional<result<principal_ptr>> hub_client::known_owner(std::string_view key) {
@@ -180,7 +183,7 @@ boost::asio::awaitable<result<principal_ptr>> hub_client::identify(std::string_v
   auto known = keys_.known(id);
   if (known.age == freshness::absent) {
     if (known_only) co_return failure(ec::auth_rate_limit);
-    if (config_.sdk) co_return failure(ec::auth_invalid_key, std::string(hub_keys_unsupported));
+    if (protocol() == hub_protocol::sdk) co_return failure(ec::auth_invalid_key, std::string(hub_keys_unsupported));
     const auto fits = [key](const std::regex& p) { return std::regex_match(key.begin(), key.end(), p); };
     if (std::none_of(patterns_.begin(), patterns_.end(), fits)) co_return failure(ec::auth_invalid_format);
   }
@@ -195,6 +198,9 @@ boost::asio::awaitable<result<principal_ptr>> hub_client::identify(std::string_v
 }
 
 boost::asio::awaitable<result<hub_verdict<principal_ptr>>> hub_client::validate(const std::string& key, hub_call how) {
+  const auto sdk = co_await speaks_sdk();
+  if (!sdk) co_return sdk.error();
+  if (*sdk) co_return failure(ec::auth_invalid_key, std::string(hub_keys_unsupported));
   http_client_request request;
   request.url = validate_key_url_;
   request.body = validate_key_request(key);
@@ -282,7 +288,9 @@ void hub_client::learn_status(const tenant_id& user, bool active) {
 }
 
 boost::asio::awaitable<result<hub_verdict<bool>>> hub_client::look_up(const tenant_id& user, const std::string& trace) {
-  if (config_.sdk) {
+  const auto sdk = co_await speaks_sdk();
+  if (!sdk) co_return sdk.error();
+  if (*sdk) {
     const auto exists = co_await sdk_.user_exists(user, trace);
     if (!exists) co_return exists.error();
     // The SDK has no user status: only events suspend and resume.
@@ -338,7 +346,9 @@ boost::asio::awaitable<result<hub_quota>> hub_client::quota(tenant_id user, std:
 
 boost::asio::awaitable<result<hub_verdict<hub_quota>>> hub_client::look_up_quota(const tenant_id& user,
                                                                                 const std::string& trace) {
-  if (config_.sdk) {
+  const auto sdk = co_await speaks_sdk();
+  if (!sdk) co_return sdk.error();
+  if (*sdk) {
     const auto known = quotas_.known(user);
     const auto last = known.age == freshness::absent ? std::nullopt : std::optional(known.value);
     const auto given = co_await sdk_.vector_quota(user, last, trace);
@@ -369,10 +379,12 @@ boost::asio::awaitable<result<hub_verdict<hub_quota>>> hub_client::look_up_quota
 boost::asio::awaitable<std::optional<growth_opinion>> hub_client::check_quota(tenant_id user, std::string_view operation,
                                                                               std::uint64_t size, std::string trace) {
   std::optional<growth_opinion> said;
-  if (config_.sdk) {
+  // The request has asked for its user and limits already, and does not wait for a probe again.
+  const auto spoken = protocol();
+  if (spoken == hub_protocol::sdk) {
     const auto opinion = co_await sdk_.may_grow(user, operation, size, trace);
     if (opinion) said = *opinion;
-  } else if (auto url = url_of(with_user(check_quota_path_, user))) {
+  } else if (auto url = url_of(with_user(check_quota_path_, user)); url && spoken == hub_protocol::paths) {
     http_client_request request;
     request.url = std::move(*url);
     request.body = check_quota_request(user, operation, size);
@@ -417,6 +429,7 @@ boost::asio::awaitable<result<void>> hub_client::report_totals(const hub_totals&
   co_return sent;
 }
 
+/// The SDK has no operation log, so this call is the same under both protocols.
 boost::asio::awaitable<result<void>> hub_client::ship_logs(std::string body) {
   auto url = url_of(ship_logs_path_);
   if (!url) co_return url.error();

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "actors/protocol/hub_api.hpp"
+#include "net/hub/hub_detector.hpp"
 #include "net/hub/hub_line.hpp"
 #include "net/hub/hub_question.hpp"
 #include "net/hub/sdk_client.hpp"
@@ -20,8 +21,8 @@ namespace waggle {
 class hub_client final : public hub_api {
  public:
   /// VALIDATION_ERROR that names the key of the configuration which can't be used.
-  static result<std::unique_ptr<hub_client>> make(const hub_settings& config, const clock& time, status_memory& statuses,
-                                                  metric_registry& metrics);
+  static result<std::unique_ptr<hub_client>> make(const hub_settings& config, hub_detector& detector, const clock& time,
+                                                  status_memory& statuses, metric_registry& metrics);
 
   /// Who the key belongs to. AUTH_INVALID_FORMAT (without a call), AUTH_INVALID_KEY, AUTH_KEY_EXPIRED, FORBIDDEN, or
   /// HUB_UNAVAILABLE with Retry-After when nobody can say.
@@ -45,13 +46,17 @@ class hub_client final : public hub_api {
   }
   /// What is wrong with the configuration, by HiveHub's last answers; "" if nothing is known to be.
   std::string_view fault() const;
+  hub_protocol protocol() const { return detector_.protocol(); }
   /// False while calls are held back.
-  bool reachable() { return !key_line_.open() && !user_line_.open() && !quota_line_.open() && !check_line_.open(); }
+  bool reachable() {
+    return protocol() != hub_protocol::unknown && !key_line_.open() && !user_line_.open() && !quota_line_.open() && !check_line_.open();
+  }
 
   reply<hub_quota> quota(tenant_id user, std::string_view trace) override;
   std::optional<hub_quota> known_quota(const tenant_id& user) override;
   boost::asio::awaitable<std::optional<growth_opinion>> check_quota(tenant_id user, std::string_view operation,
                                                                     std::uint64_t size, std::string trace) override;
+  reply<bool> takes_totals() override { return speaks_sdk(); }
   reply<void> report_usage(tenant_id user, std::string body, std::string idempotency_key) override;
   reply<void> report_totals(const hub_totals& totals, const totals_source& source) override;
   reply<void> ship_logs(std::string body) override;
@@ -67,9 +72,11 @@ class hub_client final : public hub_api {
     std::size_t operator()(const digest& d) const;
   };
 
-  hub_client(const hub_settings& config, const clock& time, status_memory& statuses, metric_registry& metrics);
+  hub_client(const hub_settings& config, hub_detector& detector, const clock& time, status_memory& statuses, metric_registry& metrics);
   void register_gauges(metric_registry& metrics);
-  result<http_client_url> url_of(const std::string& path) const;
+  result<http_client_url> url_of(const std::string& path) const { return hub_url(config_, path); }
+  /// HUB_UNAVAILABLE while the protocol is unknown.
+  reply<bool> speaks_sdk();
   boost::asio::awaitable<result<hub_verdict<principal_ptr>>> validate(const std::string& key, hub_call how);
   boost::asio::awaitable<result<hub_verdict<bool>>> look_up(const tenant_id& user, const std::string& trace);
   boost::asio::awaitable<result<hub_verdict<hub_quota>>> look_up_quota(const tenant_id& user, const std::string& trace);
@@ -80,6 +87,7 @@ class hub_client final : public hub_api {
   quota_answer quota_of(const tenant_id& user);
 
   const hub_settings config_;
+  hub_detector& detector_;
   const clock& time_;
   status_memory& statuses_;
   http_client_url validate_key_url_;

@@ -26,12 +26,32 @@ std::int64_t backoff_ms(int attempt) {
 }
 
 /// In the SDK, 429 means an exceeded quota. With Retry-After it is a rate limit.
-bool is_rejection(const http_client_reply& reply, const hub_call& how, bool sdk) {
+bool is_rejection(const http_client_reply& reply, const hub_call& how) {
   if (!how.reads_rejections) return false;
-  if (reply.status == 429) return sdk && find_header(reply.headers, "Retry-After").empty();
+  if (reply.status == 429) return how.protocol == hub_protocol::sdk && find_header(reply.headers, "Retry-After").empty();
   return reply.status == 400 || reply.status == 403 || reply.status == 422 || (reply.status == 401 && how.may_be_denied);
 }
 }  // namespace
+
+result<http_client_url> hub_url(const hub_settings& config, const std::string& target) {
+  auto base = config.api_url;
+  while (base.ends_with('/')) base.pop_back();
+  return parse_http_url(base + target);
+}
+
+void add_hub_headers(http_client_request& request, const hub_settings& config, hub_protocol protocol) {
+  const bool sdk = protocol == hub_protocol::sdk, own_key = !request.headers.empty();
+  auto headers = sdk ? hub_sdk::headers(config.service_api_key)
+                     : hub_headers(config.service_api_key, config.service_name, request.method == "POST" && !own_key);
+  for (auto& [name, value] : headers)
+    request.headers.push_back({std::move(name), std::move(value)});
+  request.answer_bytes_max = sdk ? sdk_answer_bytes_max : answer_bytes_max;
+}
+
+std::int64_t hold_ms_of(const http_client_reply& reply, const clock& time) {
+  const auto seconds = parse_retry_after(find_header(reply.headers, "Retry-After"), time.unix_ms() / 1000);
+  return std::int64_t{1000} * std::min(seconds.value_or(0), hold_seconds_max);
+}
 
 failure rejection(std::string_view what, int status) {
   return {ec::forbidden, "HiveHub rejects " + std::string(what) + " (status " + std::to_string(status) + ")"};
@@ -84,10 +104,8 @@ void hub_line::log_missing_route(const http_client_request& request) {
 }
 
 void hub_line::hold_back(const http_client_reply& reply) {
-  const auto seconds = parse_retry_after(find_header(reply.headers, "Retry-After"), time_.unix_ms() / 1000);
-  if (!seconds) return;
   const std::lock_guard lock(mutex_);
-  held_until_ms_ = std::max(held_until_ms_, now_ms() + std::int64_t{1000} * std::min(*seconds, hold_seconds_max));
+  held_until_ms_ = std::max(held_until_ms_, now_ms() + hold_ms_of(reply, time_));
 }
 
 std::int64_t hub_line::held_back_ms() {
@@ -108,13 +126,8 @@ void hub_line::called(const item_breakers::permit& permit, bool hub_well) {
 boost::asio::awaitable<result<void>> hub_line::call(http_client_request request, reader read, hub_call how) {
   if (how.item.empty()) how.item = request.url.target;
   request.repeatable = how.repeatable;
-  const bool own_key = !request.headers.empty();
-  auto headers = config_.sdk ? hub_sdk::headers(config_.service_api_key)
-                             : hub_headers(config_.service_api_key, config_.service_name, request.method == "POST" && !own_key);
-  for (auto& [name, value] : headers)
-    request.headers.push_back({std::move(name), std::move(value)});
+  add_hub_headers(request, config_, how.protocol);
   if (!how.trace.empty()) request.headers.push_back({"traceparent", how.trace});
-  request.answer_bytes_max = config_.sdk ? sdk_answer_bytes_max : answer_bytes_max;
   const auto until_ms = now_ms() + config_.inline_deadline_ms;
   attempt made;
   for (int n = 0; n <= config_.retries; ++n) {
@@ -161,7 +174,7 @@ hub_line::attempt hub_line::judge(const http_client_request& request, const http
   attempt made;
   const bool no_route = reply.status == 404 && !is_hub_not_found(reply.body);
   route_missing_ = no_route;
-  const bool rejected = is_rejection(reply, how, config_.sdk);
+  const bool rejected = is_rejection(reply, how);
   if (rejected && reply.status == 403 && may_warn())
     log_event(log_level::warn, "hub", "HiveHub denies the service key this call (403)", {{"path", request.url.target}});
   if (rejected || (reply.status == 404 && !no_route) || reply.status == 409 || (reply.status >= 200 && reply.status < 300)) {
@@ -189,6 +202,7 @@ failure hub_line::unavailable(std::string_view item, std::string log_text) {
   if (may_warn())
     log_event(log_level::warn, "hub", "HiveHub does not answer", {{"operation", operation_}, {"why", log_text}});
   failure f(ec::hub_unavailable);
+  if (key_rejected_us_ > key_taken_us_) f.message = hub_key_rejected;
   if (route_missing_) f.message = hub_routes_missing;
   f.log_text = std::move(log_text);
   const std::lock_guard lock(mutex_);

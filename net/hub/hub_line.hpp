@@ -22,7 +22,14 @@ struct hub_call {
   bool repeatable = true;         ///< false: it may have taken effect although it failed
   bool reads_rejections = false;  ///< the reader also gets 400, 403, 422, and the SDK's 429 without Retry-After
   bool may_be_denied = false;     ///< and 401: the service key need not cover this route
+  hub_protocol protocol = hub_protocol::paths;  ///< whose headers it carries
 };
+
+result<http_client_url> hub_url(const hub_settings& config, const std::string& target);
+/// Adds who calls, and bounds the response. A header that `request` has already is taken for its Idempotency-Key.
+void add_hub_headers(http_client_request& request, const hub_settings& config, hub_protocol protocol);
+/// How long the response's Retry-After holds calls back; 0 without one.
+std::int64_t hold_ms_of(const http_client_reply& reply, const clock& time);
 
 /// FORBIDDEN: HiveHub has answered, and does not take `what`.
 failure rejection(std::string_view what, int status);

@@ -34,6 +34,7 @@ client::reply<int> client::send(hub_line& line, request what, body_reader read, 
     return is_success(status) ? read(response.body) : result<void>();
   };
   how.reads_rejections = true;
+  how.protocol = hub_protocol::sdk;
   const auto called = co_await line.call(std::move(call), std::move(take), std::move(how));
   if (!called) co_return called.error();
   co_return status;

@@ -17,6 +17,7 @@ boost::asio::awaitable<result<principal_ptr>> sdk_authenticator::check_key(const
 boost::asio::awaitable<result<principal_ptr>> sdk_authenticator::with_status(
     boost::asio::awaitable<result<principal_ptr>> identifying, const http_request& request) {
   auto who = co_await std::move(identifying);
+  if (users_.protocol() == hub_protocol::paths) co_return who;
   // A service request has its user's status already, and an operator does not depend on it.
   if (!who || !(*who)->tenant || (*who)->on_behalf) co_return who;
   const bool active = co_await users_.is_active(*(*who)->tenant, trace_parent(request));

@@ -36,6 +36,8 @@ class node_state {
 
   /// connected, disconnected, or disabled in standalone mode.
   std::function<std::string()> hub_connection = [] { return std::string("disabled"); };
+  /// paths, sdk, or unknown.
+  std::function<std::string()> hub_protocol_name = [] { return std::string("unknown"); };
   /// "" unless HiveHub seems to speak another protocol, or rejects the service key.
   std::function<std::string()> hub_fault = [] { return std::string(); };
   /// "" unless usage is rejected or overdue. It names tenants, so it is for operators only.

@@ -208,7 +208,7 @@ def test_https_proxy(service, start, dns, proxy, environment):
 def test_wagglectl_uses_the_proxy_for_hivehub_only(service, dns, proxy, environment, wagglectl):
     url = f"https://service.test:{service.port}"
     (dns / "service.test").write_text("127.0.0.1")
-    environment |= {"HIVEHUB_API_URL": url, "HIVEHUB_SERVICE_API_KEY": "service-key"}
+    environment |= {"HIVEHUB_API_URL": url, "HIVEHUB_SERVICE_API_KEY": "service-key", "WAGGLE_HUB__PROTOCOL": "paths"}
     service.answer = lambda _: response({"keys": []})
     list_keys = ["--endpoint", url, "hub", "keys", "list", "--tenant", "11111111-1111-4111-8111-111111111111"]
     wagglectl("--endpoint", url, "version")

@@ -97,6 +97,7 @@ def run(port, *words, cwd=None):
     environment = {
         "WAGGLE_ENDPOINT": address,
         "HIVEHUB_API_URL": address,
+        "WAGGLE_HUB__PROTOCOL": "paths",
         "HIVEHUB_SERVICE_API_KEY": "k" * 40,
         "HIVEHUB_INBOUND_SERVICE_SECRET": "s" * 40,
     }

@@ -22,7 +22,7 @@ def test_health_of_the_cluster(world):
     health = world.service().ok("GET", "/cluster/health")
     assert health.pop("uptime_seconds") >= 0 and health.pop("version")
     assert health == {"status": "healthy", "cluster_mode": True, "hivehub_connection": "connected", "tenant_count": 2,
-                      "total_storage_gb": 7 * BYTES / 1e9, "nodes_total": 1, "nodes_healthy": 1}
+                      "hivehub_protocol": "paths", "total_storage_gb": 7 * BYTES / 1e9, "nodes_total": 1, "nodes_healthy": 1}
     assert world.client("acme").get("/cluster/health").code == "FORBIDDEN"
     assert world.service(world.users["acme"]).get("/cluster/health").code == "FORBIDDEN", "acting for a tenant"
 

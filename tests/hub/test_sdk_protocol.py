@@ -132,7 +132,7 @@ def test_a_key_is_never_wider_than_asked(hub, tmp_path):
     assert hub.asked("manage_keys") == 0
 
 
-@pytest.mark.parametrize("key, value", [("hub.paths.get_quota", "GET /q"), ("hub.logs.enabled", "true")])
+@pytest.mark.parametrize("key, value", [("hub.paths.get_quota", "GET /q"), ("hub.service_name", "ours")])
 def test_settings_of_the_other_protocol_are_refused(start, key, value):
     with pytest.raises(NodeFailed, match=f"{key}.*hub.protocol: sdk"):
         start({key: value})

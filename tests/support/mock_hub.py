@@ -63,8 +63,8 @@ class MockHub:
         self.control("DELETE", "/faults")
 
     def settings(self, **more):
-        """What a node needs to trust this hub."""
-        return {"hub.enabled": "true", "hub.api_url": self.url, "hub.retries": "1", **more}
+        """What a node needs to trust this hub. With the protocol named, no probe is among the calls that tests count."""
+        return {"hub.enabled": "true", "hub.api_url": self.url, "hub.protocol": "paths", "hub.retries": "1", **more}
 
     environment = {"HIVEHUB_SERVICE_API_KEY": SERVICE_KEY}
 

@@ -49,9 +49,16 @@ bool changes_records(const std::string& control_path) {
   return !control_path.starts_with("/__mock/faults") && !control_path.starts_with("/__mock/journal");
 }
 
+/// The SDK has no operation log. HiveHub takes it beside the SDK's routes, as it does with `paths`.
+bool is_for_sdk(const request& call, const hub_options& options) {
+  const auto route = find_route(call.method, call.path);
+  return options.sdk && !(route && route->operation == "ship_logs");
+}
+
 bool has_service_key(const request& call, const hub_options& options) {
-  const auto key = call.headers.find(options.sdk ? "x-service-key" : "authorization");
-  return key != call.headers.end() && key->second == (options.sdk ? "" : "Bearer ") + options.service_key;
+  const bool sdk = is_for_sdk(call, options);
+  const auto key = call.headers.find(sdk ? "x-service-key" : "authorization");
+  return key != call.headers.end() && key->second == (sdk ? "" : "Bearer ") + options.service_key;
 }
 }  // namespace
 
@@ -100,7 +107,7 @@ void hub::start_over(unix_ms at) {
 
 arrival hub::arrive(const request& call) {
   arrival a;
-  a.route = options_.sdk ? sdk::find_route(call.method, call.path) : find_route(call.method, call.path);
+  a.route = is_for_sdk(call, options_) ? sdk::find_route(call.method, call.path) : find_route(call.method, call.path);
   a.number = ++arrived_;
   const std::string operation = a.route ? a.route->operation : "unknown";
   ++arrived_of_[operation];
@@ -156,7 +163,7 @@ answer hub::control(const request& call) {
 answer hub::change(const std::string& door, const request& call, unix_ms at) {
   try {
     if (door == "control") return control_api(*this, call, at).serve();
-    if (options_.sdk) return sdk::serve(records_, call, at, options_.graph_usage);
+    if (is_for_sdk(call, options_)) return sdk::serve(records_, call, at, options_.graph_usage);
     const auto route = find_route(call.method, call.path);  // a change log may be of the other protocol
     return route ? serve_operation(records_, *route, call, at) : error_answer(404, "there is no such path");
   } catch (const refusal& why) {

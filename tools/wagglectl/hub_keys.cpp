@@ -22,6 +22,8 @@ struct hub_link {
   inbound_settings inbound;  ///< what proves to the node that HiveHub speaks
   std::string keys_path;
   http_client client;
+
+  bool sdk() const { return hub.protocol == hub_protocol::sdk; }
 };
 
 outcome<hub_link> connect(const command_context& context, const std::string& config_file) {
@@ -35,9 +37,15 @@ outcome<hub_link> connect(const command_context& context, const std::string& con
     return command_failure(exit_code::usage, "hub.paths.manage_keys is empty: managing keys is switched off");
   auto path = read_hub_path("manage_keys", hub.manage_keys_path, "POST", hub.service_name);
   if (!path) return command_failure(exit_code::usage, path.error().message);
-  if (hub.sdk) *path = hub_sdk::access_keys_path;
   auto client = connect_to_hub(hub, context.client.timeout_ms);
   if (!client) return client.error();
+  if (hub.protocol == hub_protocol::unknown) {
+    const auto probed = probe_hub(*client, hub);
+    if (!probed) return probed.error();
+    if (probed->protocol == hub_protocol::unknown) return failure_of_probe(*probed);
+    hub.protocol = probed->protocol;
+  }
+  if (hub.protocol == hub_protocol::sdk) *path = hub_sdk::access_keys_path;
   return hub_link{hub, node->inbound, std::move(*path), std::move(*client)};
 }
 
@@ -59,7 +67,7 @@ command_failure refusal(const http_response& response) {
 /// The body of a 2xx answer.
 outcome<std::string> ask(hub_link& link, const std::string& method, const std::string& below, std::string body = {}) {
   if (below == "/" || below == "/." || below == "/..") return command_failure(exit_code::usage, "'" + below.substr(1) + "' is not the id of a key");
-  auto response = send_to_hub(link.client, link.hub, method, link.keys_path + below, std::move(body));
+  auto response = send_to_hub(link.client, link.hub, link.hub.protocol, method, link.keys_path + below, std::move(body));
   if (!response) return response.error();
   if (response->status < 200 || response->status > 299) return refusal(*response);
   return std::move(response->body);
@@ -145,7 +153,7 @@ outcome<exit_code> run_hub_keys_create(command_context& context, const hub_key_o
   if (!options.functions.empty()) wanted.functions = options.functions;
   if (options.expires_in_seconds > 0)
     wanted.expires_at = format_rfc3339(system_clock().unix_ms() + 1000 * options.expires_in_seconds);
-  const bool sdk = link->hub.sdk;
+  const bool sdk = link->sdk();
   if (!sdk && wanted.user.empty()) return command_failure(exit_code::usage, "--tenant is required");
   auto body = sdk ? hub_sdk::generate_key_body(wanted, link->hub.service_name) : result<std::string>(create_key_request(wanted));
   if (!body) return command_failure(exit_code::usage, printable(body.error().message), "`wagglectl keys create` issues a tenant's key");
@@ -167,10 +175,10 @@ outcome<exit_code> run_hub_keys_create(command_context& context, const hub_key_o
 outcome<exit_code> run_hub_keys_list(command_context& context, const hub_key_options& options) {
   auto link = connect(context, options.config_file);
   if (!link) return link.error();
-  if (link->hub.sdk && !options.tenant.empty())
+  if (link->sdk() && !options.tenant.empty())
     return command_failure(exit_code::usage, "With hub.protocol: sdk, HiveHub's keys have no tenant", "omit --tenant");
   const auto of_tenant = options.tenant.empty() ? "" : "?user_id=" + encode_segment(options.tenant);
-  const auto answer = ask(*link, "GET", link->hub.sdk ? "?service=" + encode_segment(link->hub.service_name) : of_tenant);
+  const auto answer = ask(*link, "GET", link->sdk() ? "?service=" + encode_segment(link->hub.service_name) : of_tenant);
   if (!answer) return answer.error();
   auto list = read_access_keys(*answer);
   if (!list) return not_understood(list.error());
@@ -207,7 +215,7 @@ outcome<exit_code> run_hub_keys_revoke(command_context& context, const hub_key_o
   auto link = connect(context, options.config_file);
   if (!link) return link.error();
   const auto stake = "key '" + printable(options.id) + "'";
-  const bool sdk = link->hub.sdk;  // the node then caches none of HiveHub's keys
+  const bool sdk = link->sdk();  // the node then caches none of HiveHub's keys
   if (!sdk && link->inbound.secrets.empty() && link->inbound.signing_secrets.empty())
     return command_failure(exit_code::usage, "The node could not be told that the key is revoked: there is no inbound secret",
                            "set HIVEHUB_INBOUND_SERVICE_SECRET or HIVEHUB_SIGNING_SECRET as for the node");

@@ -274,7 +274,9 @@ result<void> node::start_actors() {
   services_->blocks = std::make_shared<block_cache>(memory_);
   services_->always_bounds_entries = config_.durability.always_stages_writes;
   services_->request_ids = {static_cast<std::uint32_t>(config_.durability.request_ids_seconds), config_.durability.request_ids_bytes};
-  if (config_.auth.enabled) known_.identities = std::make_unique<identity_book>(local_policy_of(config_));
+  auto policy = local_policy_of(config_);
+  if (config_.hub.enabled) policy.hub = [detector = &open_detector()] { return detector->protocol(); };
+  if (config_.auth.enabled) known_.identities = std::make_unique<identity_book>(policy);
   services_->idle_hibernate_seconds = config_.tenancy.idle_hibernate_seconds;
   if (card_) {
     cluster_->trust = std::make_unique<peer_trust>(*card_, known_.members, metrics_);

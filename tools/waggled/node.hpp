@@ -55,6 +55,7 @@ class node {
   result<void> start_reclaimer();
   result<void> wait_until_ready();
   result<void> open_identity();
+  hub_detector& open_detector();
   result<void> open_door();
   result<std::unique_ptr<authenticator>> hub_door();
   result<void> open_audit();

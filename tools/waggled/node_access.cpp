@@ -8,6 +8,7 @@
 #include "net/identity/hub_authenticator.hpp"
 #include "net/identity/local_authenticator.hpp"
 #include "net/identity/sdk_authenticator.hpp"
+#include "tools/waggled/learned_protocol.hpp"
 #include "tools/waggled/node.hpp"
 
 namespace waggle {
@@ -25,17 +26,31 @@ result<std::string> cluster_id_of(const std::string& data_dir) {
   return id;
 }
 
-/// HiveHub's SDK validates no keys, so a tenant needs the gateway or a local account.
-void warn_if_nobody_can_enter(const settings& config) {
+/// Without a proof, anyone could send the gateway's headers. HiveHub's SDK validates no keys, so there a tenant needs
+/// the gateway or a local account.
+void warn_of_refused_credentials(const settings& config, hub_protocol protocol) {
   const auto& inbound = config.inbound;
-  const bool has_gateway = !inbound.secrets.empty() || !inbound.signing_secrets.empty() || inbound.allow_literal_true;
-  if (config.hub.sdk && !config.auth.enabled && !has_gateway)
-    log_event(log_level::error, "hub",
-              "No credential can enter this node. For HiveHub's gateway set hub.inbound.secrets, or "
-              "hub.inbound.allow_literal_true with hub.inbound.allowed_peers; for keys set auth.enabled");
+  if (!inbound.secrets.empty() || !inbound.signing_secrets.empty() || inbound.allow_literal_true) return;
+  const std::string remedy =
+      "For HiveHub's gateway set hub.inbound.secrets, or "
+      "hub.inbound.allow_literal_true with hub.inbound.allowed_peers";
+  if (protocol == hub_protocol::sdk && !config.auth.enabled)
+    log_event(log_level::error, "hub", "No credential can enter this node. " + remedy + "; for keys set auth.enabled");
+  else
+    log_event(log_level::warn, "hub", "Service requests are refused. " + remedy);
 }
 
 }  // namespace
+
+hub_detector& node::open_detector() {
+  auto adopt = [this](hub_protocol protocol) {
+    keep_learned_protocol(config_, protocol);
+    log_event(log_level::info, "hub", "HiveHub's protocol is known", {{"protocol", name_of(protocol)}});
+    warn_of_refused_credentials(config_, protocol);
+  };
+  access_->detector = std::make_unique<hub_detector>(*runtime_, config_.hub, clock_, adopt);
+  return *access_->detector;
+}
 
 result<void> node::open_door() {
   std::unique_ptr<local_authenticator> local;
@@ -48,13 +63,10 @@ result<void> node::open_door() {
     log_event(log_level::info, "hub", "Hub integration disabled");
     return {};
   }
-  warn_if_nobody_can_enter(config_);
   auto hub = hub_door();
   if (!hub) return hub.error();
-  if (local && config_.hub.sdk)
+  if (local)
     access_->door = std::make_unique<sdk_authenticator>(std::move(local), std::move(*hub), *access_->hub);
-  else if (local)
-    access_->door = std::make_unique<local_beside_hub>(std::move(local), std::move(*hub));
   else
     access_->door = std::move(*hub);
   return {};
@@ -62,11 +74,13 @@ result<void> node::open_door() {
 
 result<std::unique_ptr<authenticator>> node::hub_door() {
   if (auto opened = known_.inactive.open(*runtime_, *data_->records); !opened) return opened.error();
-  auto hub = hub_client::make(config_.hub, clock_, known_.inactive, metrics_);
+  auto hub = hub_client::make(config_.hub, *access_->detector, clock_, known_.inactive, metrics_);
   if (!hub) return hub.error();
   access_->hub = std::move(*hub);
   auto door = hub_authenticator::make(*access_->hub, config_, clock_, metrics_);
   if (!door) return door.error();
+  if (auto started = access_->detector->start(read_learned_protocol(config_)); !started) return started.error();
+  state_.hub_protocol_name = [this] { return std::string(name_of(access_->hub->protocol())); };
   state_.hub_fault = [this] { return std::string(access_->hub->fault()); };
   state_.hub_connection = [this] { return std::string(access_->hub->reachable() ? "connected" : "disconnected"); };
   log_event(log_level::info, "hub", "HiveHub integration initialized", {{"url", config_.hub.api_url}});

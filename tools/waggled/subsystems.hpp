@@ -109,7 +109,8 @@ struct cluster_subsystem {
 /// Authentication and audit.
 struct access_subsystem {
   std::unique_ptr<local_identity> identity;  ///< null without auth.enabled
-  std::unique_ptr<hub_client> hub;           ///< null without hub.enabled
+  std::unique_ptr<hub_detector> detector;    ///< null without hub.enabled
+  std::unique_ptr<hub_client> hub;           ///< likewise
   std::unique_ptr<authenticator> door;
   std::unique_ptr<audit_log> log;  ///< null without audit.enabled, as are the rest
   std::unique_ptr<rest::audit_trail> audit;

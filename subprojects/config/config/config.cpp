@@ -283,7 +283,10 @@ settings config::settings() const {
   s.tenancy.memory_budget_bytes = size("tenancy.memory_budget_mb") << 20;
   s.tenancy.open_stores_max = size("tenancy.open_stores_max");
   s.hub.enabled = s.cluster.enabled && text("cluster.trust") == "hub";
-  s.hub.sdk = text("hub.protocol") == "sdk";
+  if (text("hub.protocol") == "sdk")
+    s.hub.protocol = hub_protocol::sdk;
+  else if (text("hub.protocol") == "paths" || !keys_that_exclude_sdk(*this).empty())
+    s.hub.protocol = hub_protocol::paths;
   s.hub.pool_idle_max = size("hub.connection_pool.max_idle_per_host");
   s.hub.pool_idle_seconds = whole("hub.connection_pool.pool_timeout_seconds");
   s.hub.api_url = text("hub.api_url");

@@ -70,5 +70,7 @@ config_difference compare(const config& running, const config& fresh);
 
 /// The rules that span keys (config.md §1, "Refuse to start"). Appends to `problems`.
 void check_config_rules(const config& merged, std::vector<config_problem>& problems);
+/// The keys whose values only `hub.protocol: paths` can honour.
+std::vector<std::string_view> keys_that_exclude_sdk(const config& merged);
 
 }  // namespace waggle

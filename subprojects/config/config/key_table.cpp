@@ -42,7 +42,7 @@ constexpr std::array table{
              .env = "HIVEHUB_SERVICE_API_KEY HIVEHUB_CLOUD_SERVICE_API_KEY HIVEHUB_API_KEY",
              .nullable = true},
     key_spec{.path = "hub.service_name", .fallback = "vectorizer"},
-    key_spec{.path = "hub.protocol", .kind = choice, .fallback = "paths", .choices = "paths|sdk"},
+    key_spec{.path = "hub.protocol", .kind = choice, .fallback = "auto", .choices = "auto|paths|sdk"},
     key_spec{.path = "hub.paths.validate_key", .nullable = true},
     key_spec{.path = "hub.paths.get_user", .fallback = "GET /api/internal/users/{user_id}", .nullable = true},
     key_spec{.path = "hub.paths.get_quota", .fallback = "GET /api/internal/{service}/user/{user_id}/quota",

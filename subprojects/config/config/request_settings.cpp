@@ -12,7 +12,7 @@ request_settings::request_settings(const settings& all)
       qdrant(all.qdrant),
       graph(all.graph),
       cluster{.enabled = all.cluster.enabled, .replication_factor = all.cluster.replication_factor},
-      hub{.enabled = all.hub.enabled, .sdk = all.hub.sdk},
+      hub{.enabled = all.hub.enabled},
       auth{.read_write_manages_collections = all.auth.read_write_manages_collections,
            .protect_health = all.auth.protect_health},
       quotas{.retry_after_seconds = all.quotas.retry_after_seconds} {}

@@ -34,7 +34,6 @@ struct request_settings {
   } cluster;
   struct {
     bool enabled;
-    bool sdk;
   } hub;
   struct {
     bool read_write_manages_collections;

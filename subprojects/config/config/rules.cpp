@@ -217,13 +217,9 @@ class rule_checker {
 
   void check_hub_protocol() {
     if (c_.text("hub.protocol") != "sdk") return;
-    for (const std::string_view key :
-         {"hub.paths.validate_key", "hub.paths.get_user", "hub.paths.get_quota", "hub.paths.check_quota",
-          "hub.paths.report_usage", "hub.paths.manage_keys"})
-      if (c_.text(key) != find_config_key(key)->fallback) refuse(key, "does not apply to hub.protocol: sdk; remove it");
-    if (c_.flag("hub.logs.enabled")) refuse("hub.logs.enabled", "can't be true with hub.protocol: sdk, which has no operation log");
-    if (c_.text("hub.service_name") != "vectorizer" && c_.text("hub.service_name") != "nexus")
-      refuse("hub.service_name", "must be vectorizer or nexus with hub.protocol: sdk");
+    for (const auto key : keys_that_exclude_sdk(c_))
+      refuse(key, key == "hub.service_name" ? "must be vectorizer or nexus with hub.protocol: sdk"
+                                            : "does not apply to hub.protocol: sdk; remove it");
   }
 
   /// A placeholder that the node does not fill in would be sent as it is.
@@ -401,6 +397,16 @@ class rule_checker {
   bool cluster_mode_ = false;
 };
 }  // namespace
+
+std::vector<std::string_view> keys_that_exclude_sdk(const config& merged) {
+  std::vector<std::string_view> keys;
+  for (const std::string_view key : {"hub.paths.validate_key", "hub.paths.get_user", "hub.paths.get_quota",
+                                     "hub.paths.check_quota", "hub.paths.report_usage", "hub.paths.manage_keys"})
+    if (merged.text(key) != find_config_key(key)->fallback) keys.push_back(key);
+  if (const auto& service = merged.text("hub.service_name"); service != "vectorizer" && service != "nexus")
+    keys.emplace_back("hub.service_name");
+  return keys;
+}
 
 void check_config_rules(const config& merged, std::vector<config_problem>& problems) {
   rule_checker(merged, problems).run();

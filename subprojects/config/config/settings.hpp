@@ -13,6 +13,7 @@
 #include "config/backup_settings.hpp"
 #include "config/collection_defaults.hpp"
 #include "config/entitlement_settings.hpp"
+#include "config/hub_protocol.hpp"
 #include "config/protocol_settings.hpp"
 #include "config/request_settings.hpp"
 
@@ -68,7 +69,8 @@ struct metrics_settings {
 /// Who may ask is HiveHub's word.
 struct hub_settings {
   bool enabled = false;
-  bool sdk = false;  ///< hub.protocol: the routes of HiveHub's SDK; a path below then only says whether its call is made
+  /// As configured; `hub_detector` has the one in use. With sdk, a path below only says whether its call is made.
+  hub_protocol protocol = hub_protocol::unknown;
   std::size_t pool_idle_max = 0;
   int pool_idle_seconds = 0;
   std::string api_url, service_api_key, service_name;

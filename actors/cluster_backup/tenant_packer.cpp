@@ -232,7 +232,8 @@ tenant_packer::reply<void> tenant_packer::adopt_uuid(const collection_record& pl
 
 tenant_packer::reply<void> tenant_packer::bring_usage(const std::string& backup, const saved_tenant& saved) {
   const auto& used = saved.account;
-  if (used.requests + used.searches == 0) co_return result<void>();
+  // These entries also open the account of a tenant that has neither data nor requests, so that it exists again.
+  if (used.requests + used.searches == 0 && (saved.has_file() || saved.tenant.is_nil())) co_return result<void>();
   const auto group = with_.book.groups().home_of(saved.tenant).id;
   const failure moved(ec::conflict, "The tenant was moved during its restore; run the restore again");
   // The month's requests come last: until then all were made in a month that is over.

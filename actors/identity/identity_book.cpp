@@ -63,7 +63,7 @@ void identity_book::take_key(const record_change& change) {
     keys_.erase(change.key);
     return;
   }
-  // No release has made a key without a tenant under local trust, so this one is from before the switch.
+  // No release has made an unconfirmed key under local trust, so this one is from before the switch.
   if (policy_.local_trust && fresh->record.scope == account_scope::unconfirmed) fresh->record.scope = account_scope::tenant;
   cover_scopes(fresh->record.grant);  // Until release 0.3.0, a scope could exceed its key.
   fresh->id = change.key;

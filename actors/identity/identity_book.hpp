@@ -26,7 +26,7 @@ struct local_identity_policy {
   bool cluster_mode = false;  ///< else everybody belongs to the implicit tenant
   rate_limits key_limits;     ///< of keys that have none of their own
   bool read_write_manages_collections = true;
-  bool local_trust = false;  ///< `cluster.trust: local`, under which every new key has a tenant
+  bool local_trust = false;  ///< `cluster.trust: local`
   std::function<hub_protocol()> hub = [] { return hub_protocol::paths; };  ///< what HiveHub speaks, if there is one
 
   /// Keys and users of tenants: where no hub vouches for them.

@@ -65,7 +65,6 @@ result<std::optional<tenant_id>> key_changes::tenant_for(const principal& by,
   const auto tenant = by.tenant ? by.tenant : wanted;
   if (!policy.may_bind_tenants() && tenant)
     return policy.unless_undecided(failure(ec::forbidden, "Tenants' keys are issued by HiveHub; create the key there"));
-  if (policy.may_bind_tenants() && !tenant) return failure(ec::tenant_required, "tenant_id is required for a key in multi-tenant mode, where operators log in as users");
   return tenant;
 }
 
@@ -83,6 +82,8 @@ boost::asio::awaitable<result<made_key>> key_changes::create(const principal& by
   if (auto may = may_give(by, wanted.grant); !may) co_return may.error();
   const auto tenant = tenant_for(by, wanted.tenant);
   if (!tenant) co_return tenant.error();
+  if (book_.policy().may_bind_tenants() && !*tenant && !wanted.as_operator)
+    co_return failure(ec::tenant_required, "tenant_id is required for a key in multi-tenant mode, or operator: true for one that acts for every tenant");
   if (auto said = check_new_owner(book_, *tenant, wanted.as_operator); !said) co_return said.error();
   std::vector<operation> changes;
   std::size_t of_tenant = 0;

@@ -1,5 +1,6 @@
 #include "actors/tenancy/standing_book.hpp"
 
+#include <algorithm>
 #include <mutex>
 
 #include "base/log.hpp"
@@ -18,10 +19,34 @@ void standing_book::take(const std::vector<record_change>& changes) {
     const std::lock_guard guard(mutex_);
     auto& known = entries_[tenant];
     if (known.changed > change.version) continue;
+    if (known.standing.name != read->name) {
+      const auto [first, last] = names_.equal_range(known.standing.name);
+      if (const auto old = std::find_if(first, last, [&tenant](const auto& one) { return one.second == tenant; }); old != last) names_.erase(old);
+      if (!read->name.empty()) names_.emplace(read->name, tenant);
+    }
     known = {*read, change.value ? change.version : 0, change.version};
     ++changes_;
   }
+  for (const auto& change : changes) {
+    if (change.space != name_locks_space) continue;
+    const std::lock_guard guard(mutex_);
+    auto& version = name_locks_[change.key];
+    version = std::max(version, change.version);
+  }
   changed.notify();
+}
+
+std::vector<tenant_id> standing_book::named(std::string_view name) const {
+  std::vector<tenant_id> list;
+  const std::shared_lock guard(mutex_);
+  for (auto [one, last] = names_.equal_range(name); one != last; ++one) list.push_back(one->second);
+  return list;
+}
+
+std::uint64_t standing_book::name_lock_version(const std::string& lock) const {
+  const std::shared_lock guard(mutex_);
+  const auto it = name_locks_.find(lock);
+  return it == name_locks_.end() ? 0 : it->second;
 }
 
 standing_book::entry standing_book::find(const tenant_id& tenant) const {

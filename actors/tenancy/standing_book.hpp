@@ -3,6 +3,7 @@
 // group hands in each change before its writer is answered, so a suspension holds when its 200 is sent. Any thread.
 #include <atomic>
 #include <functional>
+#include <map>
 #include <shared_mutex>
 #include <unordered_map>
 #include <vector>
@@ -31,12 +32,18 @@ class standing_book final : public override_source {
   std::uint64_t version() const override { return changes_; }
   /// Those for which `wanted` holds.
   std::vector<tenant_id> select(const std::function<bool(const tenant_standing&)>& wanted) const;
+  /// One at most, unless a cluster backup was restored beside a tenant of that name.
+  std::vector<tenant_id> named(std::string_view name) const;
+  /// 0 if there is no such record. The names that were written with it have been taken in.
+  std::uint64_t name_lock_version(const std::string& lock) const;
 
   mutable async_event changed;  ///< notified after each change
 
  private:
   mutable std::shared_mutex mutex_;
   std::unordered_map<tenant_id, entry> entries_;
+  std::multimap<std::string, tenant_id, std::less<>> names_;
+  std::map<std::string, std::uint64_t> name_locks_;
   std::atomic<std::uint64_t> changes_{0};  ///< most nodes have none
 };
 

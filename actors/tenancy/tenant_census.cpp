@@ -16,7 +16,7 @@ std::string_view state_name(const tenant_keeper& keeper, bool suspended_by_hub, 
   if (state == tenant_state::deleting) return "deleting";
   if (keeper.quarantined(tenant)) return "quarantined";
   if (state == tenant_state::suspended || suspended_by_hub) return "suspended";
-  if (state == tenant_state::deleted && collections == 0) return "deleted";
+  if (state == tenant_state::deleted && collections == 0 && keeper.standings().find(tenant).standing.name.empty()) return "deleted";
   return awake ? "active" : "hibernated";
 }
 

@@ -42,6 +42,9 @@ void begin_deleting(tenant_standing& s, std::int64_t now_ms) {
   s.state = tenant_state::deleting;
   s.since_ms = now_ms;
   s.limits.reset();
+  s.name.clear();
+  s.created_ms = 0;
+  s.creation.clear();
   s.erased = {};
 }
 
@@ -383,9 +386,11 @@ boost::asio::awaitable<void> tenant_keeper::exchange_state(group_id group, std::
 // ---- the node's start and stop ----------------------------------------------------------------------------------------
 
 result<void> tenant_keeper::open() {
-  const auto list = with_.records.read(standings_space);
-  if (!list) return list.error();
-  with_.standings.take(*list);
+  for (const auto space : {standings_space, name_locks_space}) {
+    const auto list = with_.records.read(space);
+    if (!list) return list.error();
+    with_.standings.take(*list);
+  }
   return {};
 }
 

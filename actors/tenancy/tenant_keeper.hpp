@@ -22,6 +22,7 @@
 #include "actors/protocol/services.hpp"
 #include "actors/runtime/ask.hpp"
 #include "actors/tenancy/standing_book.hpp"
+#include "actors/tenancy/tenant_registry.hpp"
 #include "storage/kv/kv_store.hpp"
 #include "storage/seal/key_ring.hpp"
 
@@ -48,6 +49,7 @@ class tenant_keeper {
   explicit tenant_keeper(parts with) : with_(std::move(with)) {}
 
   const standing_book& standings() const { return with_.standings; }
+  tenant_registry registry() const { return {with_.node, with_.book, with_.records, with_.standings, with_.roll}; }
   /// Its own database can't be used.
   bool quarantined(const tenant_id& tenant) const { return with_.node.kv.quarantined(tenant); }
 

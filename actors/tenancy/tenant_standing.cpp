@@ -42,6 +42,9 @@ std::string encode_standing(const tenant_standing& s) {
   if (!s.receipt.empty()) w.member("receipt", s.receipt);
   if (!s.certificate.empty()) w.member("certificate", s.certificate);
   if (!s.request.empty()) w.member("request", s.request);
+  if (!s.name.empty()) w.member("name", s.name);
+  if (s.created_ms > 0) w.member("created_ms", s.created_ms);
+  if (!s.creation.empty()) w.member("creation", s.creation);
   w.end_object();
   return out;
 }
@@ -79,6 +82,9 @@ result<tenant_standing> decode_standing(std::string_view json) {
   out.receipt = in.text_or_none("receipt");
   out.certificate = in.text_or_none("certificate");
   out.request = in.text_or_none("request");
+  out.name = in.text_or_none("name");
+  out.created_ms = in.number<std::int64_t>("created_ms");
+  out.creation = in.text_or_none("creation");
   return in.finish(std::move(out), "a tenant's status");
 }
 

@@ -12,6 +12,7 @@
 namespace waggle {
 
 inline constexpr std::string_view standings_space = "tenants";  ///< node records by tenant id
+inline constexpr std::string_view name_locks_space = "tenant_name_locks";  ///< rewritten with each name that is taken
 
 enum class tenant_state : std::uint8_t { active, suspended, deleting, deleted };
 std::string_view name_of(tenant_state state);
@@ -35,6 +36,9 @@ struct tenant_standing {
   std::string receipt;          ///< of the last one: the hash of
   std::string certificate;
   std::string request;          ///< stands for the id of the request that has asked for one last; "": it had none
+  std::string name;             ///< "": it has none
+  std::int64_t created_ms = 0;  ///< 0: no operator has created it
+  std::string creation;         ///< the fingerprint by which a retry of that request is known
 };
 std::string encode_standing(const tenant_standing& standing);
 /// ec::corrupt_data.

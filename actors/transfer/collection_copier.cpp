@@ -109,12 +109,22 @@ collection_copier::reply<void> collection_copier::copy_unless(std::optional<std:
     if (!now || now->last_seqs != *written || now->record.updated_ms != source.updated_ms) done = failure(ec::precondition_failed);
   }
   if (done) done = co_await by.write_down(move);
+  tenant_entries::belongings with{source.notes, source.ttl_seconds, source.aliases};
+  if (done && by.overwrites) {
+    const source_removal replaced{node_, entries_, job_, by.archive, to_, to_.tenant()};
+    const auto kept = co_await replaced.keep_snapshots(move.name);
+    if (kept)
+      with.only_if = precondition_op{move.name, kept->snapshots};
+    else
+      done = kept.error();
+  }
   if (done) {
-    tenant_entries::belongings with{source.notes, source.ttl_seconds, source.aliases};
     if (!label.empty()) with.description = source.config.description;
-    const auto taken = co_await entries_.take_place(to_, *aside, move.name, false, with);
+    const auto taken = co_await entries_.take_place(to_, *aside, move.name, by.overwrites, with);
     if (taken) co_return done;
     done = taken.error();
+    if (by.overwrites && done.error().code == ec::precondition_failed)
+      done = failure(ec::conflict, "The snapshots of the target's collection changed while they were saved; clone again");
   }
   // What nobody can say now is looked up when the job goes on.
   if (is_about_the_node(done.error().code)) co_return done;

@@ -33,8 +33,10 @@ class collection_copier {
     std::function<reply<void>(const collection_move&)> write_down;
     /// Asked again and again: why the job has to end now.
     std::function<result<void>()> may_go_on;
-    /// For the snapshots of a source that goes. Null without backup.enabled.
+    /// For the snapshots of a collection that goes. Null without backup.enabled.
     snapshot_archive* archive = nullptr;
+    /// The copy replaces the target's collection of its name.
+    bool overwrites = false;
   };
 
   collection_copier(node_services& node, tenant_entries& entries, durable_job& job, tenant_context from, tenant_context to)

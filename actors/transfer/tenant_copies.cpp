@@ -1,7 +1,7 @@
 #include "actors/transfer/tenant_copies.hpp"
 
 #include <algorithm>
-#include <set>
+#include <map>
 
 #include "actors/backup/staged_graph.hpp"
 #include "actors/backup/whole_view.hpp"
@@ -24,7 +24,8 @@ constexpr std::int64_t kept_ms = 600'000;  ///< an outcome, for whoever asks aga
 bool is_done(const collection_move& move) { return move.status != move_status::pending && move.status != move_status::in_progress; }
 
 struct target_state {
-  std::set<std::string> names;  ///< also aliases
+  std::map<std::string, std::string> names;  ///< also aliases, each with the name of its collection
+  std::map<std::string, growth> sizes;       ///< by the collection's name
   usage_mark account;
 };
 
@@ -36,16 +37,22 @@ result<target_state> state_of(const node_services& node, const tenant_context& t
   target_state out;
   if (*account) out.account = (*account)->now;
   for (const auto& one : view->collections()) {
-    if (!is_empty_graph(one.record.config, one.points)) out.names.insert(one.record.config.name);
-    out.names.insert(one.record.aliases.begin(), one.record.aliases.end());
+    const auto& config = one.record.config;
+    if (!is_empty_graph(config, one.points)) out.names.emplace(config.name, config.name);
+    for (const auto& alias : one.record.aliases) out.names.emplace(alias, config.name);
+    out.sizes.emplace(config.name, growth_by(config, one.points, one.bytes));
   }
   return out;
 }
 
-/// Nothing of the target's is overwritten: one name that it has already keeps a collection out.
-std::string taken_name(const collection_record& source, const std::set<std::string>& names) {
-  if (names.contains(source.config.name)) return source.config.name;
-  const auto alias = std::ranges::find_if(source.aliases, [&names](const auto& one) { return names.contains(one); });
+/// One name that the target has already keeps a collection out, unless it belongs to the collection that is overwritten.
+std::string taken_name(const collection_record& source, const std::map<std::string, std::string>& names, bool overwrite) {
+  const auto is_taken = [&](const std::string& name) {
+    const auto holder = names.find(name);
+    return holder != names.end() && !(overwrite && holder->second == source.config.name);
+  };
+  if (is_taken(source.config.name)) return source.config.name;
+  const auto alias = std::ranges::find_if(source.aliases, is_taken);
   return alias == source.aliases.end() ? "" : *alias;
 }
 
@@ -57,7 +64,7 @@ std::string name_at(std::int64_t now_ms) {
 }
 
 result<std::vector<collection_move>> moves_for(const node_services& node, const tenant_context& from, const std::optional<tenant_context>& to,
-                                               const quota_limits& limits) {
+                                               const quota_limits& limits, bool overwrite) {
   const auto view = tenant_view::take(node.kv, from, node.time.unix_ms());
   if (!view) return view.error();
   if (view->collections().size() > collections_max) return failure(ec::payload_too_large, "The tenant has more than 20000 collections, the limit of one clone, transfer or export");
@@ -71,17 +78,18 @@ result<std::vector<collection_move>> moves_for(const node_services& node, const 
     move.from = from.tenant();
     if (to) move.owner = to->tenant();
     move.points = source.points;
-    if (const auto taken = taken_name(source.record, target->names); !taken.empty()) {
+    if (const auto taken = taken_name(source.record, target->names, overwrite); !taken.empty()) {
       move.status = move_status::skipped;
       move.error = text_of(failure(ec::collection_already_exists, "The target tenant already has a collection '" + taken + "'"));
       continue;
     }
     auto& account = target->account;
     const auto more = growth_by(source.record.config, source.points, source.bytes);
-    if (auto room = check_room(limits, account, more); !room) return room.error();
-    account.collections += more.collections;
-    account.points += more.points;
-    account.bytes += source.bytes;
+    const auto less = overwrite ? target->sizes[move.name] : growth();
+    if (auto room = check_room(limits, account, more, less); !room) return room.error();
+    account.collections += more.collections - less.collections;
+    account.points += more.points - less.points;
+    account.bytes += more.bytes - less.bytes;
   }
   return moves;
 }
@@ -177,7 +185,7 @@ tenant_copies::reply<copy_job> tenant_copies::plan(tenant_id from, copy_wish wis
     co_await std::move(waiting);
     if (!is_current()) co_return failure(ec::not_ready, "This node's replica of the target tenant lags; retry");
   }
-  auto look = [this, &source, &target, &limits] { return moves_for(with_.node, *source, target, limits.quota); };
+  auto look = [this, &source, &target, &limits, &wish] { return moves_for(with_.node, *source, target, limits.quota, wish.overwrite); };
   auto moves = co_await run_blocking(with_.node.rt, std::move(look));
   if (!moves) co_return moves.error();
   copy_job job;
@@ -334,7 +342,7 @@ tenant_copies::reply<void> tenant_copies::copy_one(durable_job& attempt, collect
     changes.push_back(put(copy_moves_space(now.from), now));
     co_return co_await with_.records.write(std::move(changes), false);
   };
-  const collection_copier::employer me{note, [this, &attempt, &job] { return may_go_on(attempt, job); }, archive_};
+  const collection_copier::employer me{note, [this, &attempt, &job] { return may_go_on(attempt, job); }, archive_, job.wish.overwrite};
   if (const auto may = may_go_on(attempt, job); !may && is_about_the_node(may.error().code)) co_return may;
   move.status = move_status::in_progress;
   result<void> done;

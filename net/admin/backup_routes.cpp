@@ -1,15 +1,13 @@
 // Users' backups (contract backup.md §2).
 #include <algorithm>
-#include <cctype>
-#include <charconv>
 
 #include "actors/backup/backup_service.hpp"
 #include "actors/data/collection_summary.hpp"
 #include "base/crypto.hpp"
 #include "config/settings.hpp"
+#include "net/admin/file_download.hpp"
 #include "net/admin/handlers.hpp"
 #include "net/admin/requests.hpp"
-#include "net/rest/open_stream.hpp"
 #include "net/rest/route_caller.hpp"
 
 namespace waggle::rest {
@@ -17,8 +15,6 @@ using namespace backup_requests;
 
 namespace {
 constexpr std::size_t name_characters_max = 128, description_bytes_max = 4096;
-constexpr std::int64_t ask_again_us = 1'000'000;
-constexpr std::uint64_t piece_bytes = 1u << 20;  ///< of a download that is in memory
 
 boost::asio::awaitable<result<backup_record>> find_backup(tenant_backup_context& c, std::string id) {
   auto backup = co_await c.backups->catalog.find(c.scope.who().tenant(), std::move(id));
@@ -73,38 +69,6 @@ http_response one_backup(std::string_view message, const backup_record& backup) 
   write_backup(w, backup);
   w.end_object();
   return json_response(std::move(out));
-}
-
-/// Unsafe characters as _.
-std::string file_name_of(const backup_record& backup) {
-  std::string name = backup.name;
-  std::ranges::replace_if(name, [](char c) { return !std::isalnum(static_cast<unsigned char>(c)) && c != '-' && c != '.'; }, '_');
-  return name + "_" + backup.id + (backup.native ? ".wgb" : ".backup.gz");
-}
-
-struct byte_range {
-  std::uint64_t from = 0, to = 0;  ///< behind the last
-  bool partial = false;
-};
-/// One range of bytes; anything else asks for the whole. None: there is nothing there.
-std::optional<byte_range> range_of(const http_request& http, std::uint64_t size, std::string_view tag) {
-  const byte_range whole{0, size, false};
-  auto text = http.header("Range").value_or("");
-  if (!text.starts_with("bytes=") || text.find(',') != text.npos || http.header("If-Range").value_or(tag) != tag) return whole;
-  text.remove_prefix(6);
-  const auto dash = text.find('-');
-  const auto number = [](std::string_view digits) -> std::optional<std::uint64_t> {
-    std::uint64_t n = 0;
-    const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), n);
-    if (error == std::errc::result_out_of_range) n = std::numeric_limits<std::uint64_t>::max();
-    return error != std::errc::invalid_argument && end == digits.data() + digits.size() ? std::optional(n) : std::nullopt;
-  };
-  if (dash == text.npos) return whole;
-  const auto first = number(text.substr(0, dash)), last = number(text.substr(dash + 1));
-  if (dash == 0 && last) return *last == 0 ? std::nullopt : std::optional(byte_range{size - std::min(size, *last), size, true});
-  if (!first || (!last && dash + 1 < text.size()) || (last && *last < *first)) return whole;
-  if (*first >= size) return std::nullopt;
-  return byte_range{*first, last && *last < size ? *last + 1 : size, true};
 }
 
 /// `{"data": base64}`, as SDKs send it, or the file itself.
@@ -281,61 +245,20 @@ answer delete_backup(tenant_backup_context& c) {
   co_return json_response(std::move(out));
 }
 
-/// Sends all but the last piece, which the caller returns.
-boost::asio::awaitable<result<void>> send_pieces(tenant_backup_context& c, const backup_record& backup, byte_range& rest, http_response head) {
-  const auto stream = open_stream::begin(c, std::move(head), rest.to - rest.from, {});
-  if (!stream) co_return stream.error();
-  for (auto asked_us = system_clock().steady_us(); rest.to - rest.from > piece_bytes;) {
-    // A slow client may take days: it stops with its key.
-    if (system_clock().steady_us() - asked_us > ask_again_us) {
-      const auto who = co_await c.routes.who_now(c);
-      if (!who && info(who.error().code).http_status < 500) co_return who.error();
-      asked_us = system_clock().steady_us();
-    }
-    const auto piece = co_await c.backups->files.read(backup, rest.from, piece_bytes);
-    if (!piece) co_return piece.error();
-    (*stream)->send(*piece);
-    rest.from += piece->size();
-    const bool taken = co_await (*stream)->taken();
-    if (!taken && !c.http().head) co_return failure(ec::request_timeout, "The client closed the connection");
-    if (!taken) rest.from = rest.to - 1;  // it only wants to know
-  }
-  co_return result<void>();
-}
-
 answer download_backup(tenant_backup_context& c) {
   const auto backup = co_await backup_of_path(c, ec::backup_download_error);
   if (!backup) co_return backup.error();
-  const auto tag = "\"" + backup->checksum + "\"";
-  auto range = range_of(c.http(), backup->bytes, tag);
-  http_response out;
-  out.headers = {{"Accept-Ranges", "bytes"}, {"ETag", tag}};
-  if (!range) {
-    out.status = 416;
-    out.content_type = {};
-    out.headers.push_back({"Content-Range", "bytes */" + std::to_string(backup->bytes)});
-    co_return out;
-  }
-  out.status = range->partial ? 206 : 200;
-  // Plain JSON, too, must arrive as it is: parts of a packed answer would be parts of something else.
-  out.content_type = backup->compressed && !backup->native ? "application/gzip" : "application/octet-stream";
-  out.headers.push_back({"Content-Disposition", "attachment; filename=\"" + file_name_of(*backup) + "\""});
-  out.headers.push_back({"X-Checksum-SHA256", backup->checksum});
-  if (range->partial)
-    out.headers.push_back({"Content-Range", "bytes " + std::to_string(range->from) + "-" + std::to_string(range->to - 1) + "/" +
-                                                std::to_string(backup->bytes)});
-  // Whatever is wrong with the file is said before the first byte. A part relies on a recent check: it must not cost a hash of the whole.
-  if (range->from == 0 && range->to == backup->bytes) c.backups->files.doubt(*backup);
-  auto first = co_await c.backups->files.read(*backup, range->from, 1);
-  if (!first) co_return told(first.error(), ec::backup_download_error);
-  if (range->to - range->from > piece_bytes) {
-    if (const auto sent = co_await send_pieces(c, *backup, *range, out); !sent) co_return told(sent.error(), ec::backup_download_error);
-    out = {};
-  }
-  auto last = co_await c.backups->files.read(*backup, range->from, range->to - range->from);
-  if (!last) co_return told(last.error(), ec::backup_download_error);
-  out.body = std::move(*last);
-  co_return out;
+  file_download file;
+  file.name = backup->name + "_" + backup->id + (backup->native ? ".wgb" : ".backup.gz");
+  file.bytes = backup->bytes;
+  file.version = file.sha256 = backup->checksum;
+  file.is_gzip = backup->compressed && !backup->native;
+  file.read = [&](std::uint64_t from, std::uint64_t bytes) { return c.backups->files.read(*backup, from, bytes); };
+  // A part relies on a recent check: it must not cost a hash of the whole.
+  file.before_whole = [&] { c.backups->files.doubt(*backup); };
+  auto sent = co_await send_file(c, std::move(file));
+  if (!sent) co_return told(sent.error(), ec::backup_download_error);
+  co_return sent;
 }
 
 answer verify_backup(tenant_backup_context& c) {

@@ -1,19 +1,15 @@
 // The node and its tenants, as operators see them, and a tenant itself (contract rest.md §8, tenancy.md §8). Nothing here makes
 // or wakes a tenant.
 #include <algorithm>
-#include <map>
 
 #include "actors/client/tenant_grants.hpp"
 #include "actors/client/tenant_roll.hpp"
 #include "actors/metering/limits_source.hpp"
 #include "actors/metering/quota_ledgers.hpp"
 #include "actors/metering/usage_writer.hpp"
-#include "actors/protocol/peer_wire.hpp"
-#include "actors/tenancy/tenant_census.hpp"
 #include "actors/tenancy/tenant_keeper.hpp"
 #include "base/limits.hpp"
 #include "net/admin/handlers.hpp"
-#include "storage/apply/offloaded_share.hpp"
 #include "net/admin/usage_shapes.hpp"
 #include "net/identity/authenticator.hpp"
 #include "net/rest/node_lines.hpp"
@@ -55,32 +51,6 @@ void write_rate(json_writer& w, std::string_view name, const rate_use::window& u
   w.member("reset_in_seconds", use.reset_seconds).end_object();
 }
 
-/// What a write would be held to now, without asking anybody.
-std::optional<std::uint64_t> bytes_limit_of(tenant_admin_context& c, const tenant_roll::line& line) {
-  const auto known = c.limits.known(line.tenant);
-  return known ? known->quota.bytes : line.account.limits.bytes;
-}
-
-/// Which of them have an actor where they are led. Of a node that does not answer nobody is awake.
-boost::asio::awaitable<result<std::vector<bool>>> awake_anywhere(tenant_admin_context& c, std::vector<tenant_id> tenants) {
-  auto awake = co_await c.keeper.awake(tenants);
-  if (!awake || !c.node.members) co_return awake;
-  auto& members = *c.node.members;
-  std::map<std::uint64_t, std::vector<std::size_t>> elsewhere;
-  for (std::size_t i = 0; i < tenants.size(); ++i)
-    if (const std::uint64_t leader = members.groups().home_of(tenants[i]).status->leader; leader != 0 && leader != members.lines().self())
-      elsewhere[leader].push_back(i);
-  for (const auto& [node, places] : elsewhere) {
-    std::vector<tenant_id> asked;
-    for (const auto i : places) asked.push_back(tenants[i]);
-    auto body = peer_wire::write_tenants(asked);
-    const auto reply = co_await members.lines().call(node, "awake", std::move(body), 1000);
-    const bool told = reply && reply->size() == places.size();
-    for (std::size_t n = 0; n < places.size(); ++n) (*awake)[places[n]] = told && (*reply)[n] != 0;
-  }
-  co_return awake;
-}
-
 }  // namespace
 
 answer cluster_health(tenant_admin_context& c) {
@@ -103,46 +73,6 @@ answer cluster_health(tenant_admin_context& c) {
   const auto healthy = std::count_if(nodes.begin(), nodes.end(), [](const auto& n) { return n.alive; });
   w.member("nodes_total", nodes.size()).member("nodes_healthy", healthy - (ready && !degraded ? 0 : 1)).end_object();
   co_return json_response(std::move(out), ready ? 200 : 503);
-}
-
-answer cluster_tenants(tenant_admin_context& c) {
-  if (!c.config.cluster.enabled) co_return failure(ec::cluster_mode_disabled);
-  const auto limit = query_number(c.http(), "limit", 100, 1);
-  if (!limit) co_return limit.error();
-  const auto most = std::min<std::size_t>(*limit, limits::list_page_items_max);
-  std::optional<tenant_id> after;
-  if (const auto cursor = c.http().parameter("cursor")) {
-    const auto last = read_tenant_id(*cursor);
-    if (!last) co_return failure::validation("cursor", "must be a next_cursor of this route");
-    after = *last;
-  }
-  const auto page = co_await c.roll.page(after, most);
-  if (!page) co_return page.error();
-  const auto totals = co_await c.roll.totals();
-  if (!totals) co_return totals.error();
-  std::vector<tenant_id> ids;
-  for (const auto& line : *page) ids.push_back(line.tenant);
-  const auto awake = co_await awake_anywhere(c, std::move(ids));
-  if (!awake) co_return awake.error();
-  std::string out;
-  json_writer w(out);
-  w.begin_object().key("tenants").begin_array();
-  auto is_awake = awake->begin();
-  for (const auto& line : *page) {
-    const auto state = state_name(c.keeper, c.door.suspended(line.tenant), line.tenant, *is_awake++, line.account.now.has_data());
-    // HiveHub has told this node neither the name nor the beginning.
-    w.begin_object().member("tenant_id", to_string(line.tenant)).key("name").null().key("created_at").null();
-    w.member("storage_used_bytes", line.account.now.bytes);
-    write_quota_limit(w, "storage_quota_bytes", bytes_limit_of(c, line));
-    w.member("offloaded_bytes", offloaded_share(line.account).bytes);
-    w.member("collections", line.account.now.collections).member("vectors", line.account.now.points);
-    w.member("active", state == "active").member("state", state);
-    w.member("leader", place_of(c.node, line.tenant).leader).end_object();
-  }
-  w.end_array().member("total", totals->tenants);
-  if (page->size() == most) w.member("next_cursor", to_string(page->back().tenant));
-  w.end_object();
-  co_return json_response(std::move(out));
 }
 
 answer own_cluster_stats(tenant_admin_context& c) {
@@ -188,7 +118,8 @@ answer cluster_usage(tenant_admin_context& c) {
   write_period(w, now_ms());
   if (c.who->may.operator_scope) {
     write_moment(w, "last_request_at", use.last_ms);
-    w.key("created_at").null().key("api_keys_count").null();  // HiveHub's to know
+    write_moment(w, "created_at", c.standings.find(*tenant).standing.created_ms);
+    w.key("api_keys_count").null();  // HiveHub's to know
   }
   w.end_object();
   co_return json_response(std::move(out));
@@ -211,8 +142,11 @@ answer tenant_stats(tenant_admin_context& c) {
   if (!backups) co_return backups.error();
   std::string out;
   json_writer w(out);
-  w.begin_object().member("tenant_id", to_string(*tenant)).member("collection_count", account->now.collections);
-  w.key("collections");
+  w.begin_object().member("tenant_id", to_string(*tenant));
+  const auto status = c.standings.find(*tenant).standing;
+  write_text_or_null(w, "name", status.name);
+  write_moment(w, "created_at", status.created_ms);
+  w.member("collection_count", account->now.collections).key("collections");
   if (unreadable)
     w.null();
   else

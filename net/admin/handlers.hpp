@@ -53,10 +53,15 @@ answer usage_quota(usage_context& c);
 
 // cluster.cpp
 answer cluster_health(tenant_admin_context& c);
-answer cluster_tenants(tenant_admin_context& c);
 answer own_cluster_stats(tenant_admin_context& c);
 answer cluster_usage(tenant_admin_context& c);
 answer tenant_stats(tenant_admin_context& c);
+
+// tenant_catalog.cpp
+answer create_tenant(tenant_admin_context& c);
+answer list_tenants(tenant_admin_context& c);
+answer get_tenant(tenant_admin_context& c);
+answer rename_tenant(tenant_admin_context& c);
 
 // tenants.cpp
 answer tenant_suspend(tenant_admin_context& c);

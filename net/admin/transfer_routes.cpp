@@ -8,6 +8,7 @@
 #include "net/admin/usage_shapes.hpp"
 #include "net/rest/node_state.hpp"
 #include "net/rest/shapes.hpp"
+#include "storage/format_gate.hpp"
 
 namespace waggle::rest {
 namespace {
@@ -19,8 +20,11 @@ result<copy_wish> read_wish(decoder& d) {
   const bool delete_source = d.boolean({"delete_source"}, false);
   const auto format = export_format_of(d.optional_text({"format"}).value_or("backup"));
   const auto directory = d.optional_text({"export_path"});
-  if (d.failed()) return d.fault();
   copy_wish wish;
+  wish.overwrite = d.boolean({"overwrite"}, false);
+  if (d.failed()) return d.fault();
+  if (wish.overwrite && (type != name_of(copy_kind::clone) || delete_source))
+    return failure::validation("overwrite", "is accepted only for a clone that keeps its source");
   if (type == name_of(copy_kind::files)) {
     wish.kind = copy_kind::files;
     if (!format) return failure::validation("format", "must be backup, jsonl, npy or fvecs");
@@ -79,7 +83,7 @@ http_response answer_about(const transfer_context& c, const copy_job& job, bool 
   if (job.wish.kind != copy_kind::files)
     w.member("target_tenant_id", to_string(job.wish.target));
   else if (dry_run || sum.collections > 0 || job.moves.empty())
-    w.member("export_path", c.copies->directory_of(job).string()).member("node_id", c.node.node_id);
+    w.member("export_path", c.copies->directory_of(job).string()).member("export_name", job.directory).member("node_id", c.node.node_id);
   w.member("collections_migrated", sum.collections).member("vectors_migrated", sum.vectors).member("message", sentence(job.wish, sum, dry_run));
   w.member("dry_run", dry_run).member("job_id", job.id).member_raw("collections", list).end_object();
   return json_response(std::move(out));
@@ -98,6 +102,7 @@ answer tenant_migrate(transfer_context& c) {
   if (!wish) co_return wish.error();
   const bool dry_run = d.boolean({"dry_run"}, false);
   if (d.failed()) co_return d.fault();
+  if (wish->overwrite && !c.db.all_speak(format_gate::release_0_4)) co_return format_gate::not_finalized("A clone that overwrites");
   const auto account = co_await c.roll.account(*from);
   if (!account) co_return account.error();
   if (!*account || c.standings.state_of(*from) == tenant_state::deleting) co_return failure(ec::tenant_not_found);

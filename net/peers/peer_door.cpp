@@ -132,6 +132,7 @@ boost::asio::awaitable<http_response> peer_door::handle(http_request& request) {
   }
   if (call == "copy" && members_.load()) co_return body_or(400, states_->take_order(request.body));
   if (call == "backup" && members_.load() && backups_) co_return body_or(503, co_await backups_(from, std::move(request.body)));
+  if (call == "exports" && members_.load()) co_return body_or(503, co_await exports_(from, std::move(request.body)));
   if (call == "cluster-backup" && !members_.load()) co_return plain(503);  // 404 means that backups are off
   if (call == "cluster-backup" && cluster_backups_) co_return body_or(400, co_await cluster_backups_(from, std::move(request.body)));
   if ((call == "move" || call == "shard") && members_.load()) {

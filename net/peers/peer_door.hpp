@@ -36,6 +36,8 @@ class peer_door final : public http_handler {
   void answer_about_backups(questions answer) { backups_ = std::move(answer); }
   /// The same about backups of the whole cluster.
   void answer_about_cluster_backups(questions answer) { cluster_backups_ = std::move(answer); }
+  /// The same about the files of exports.
+  void answer_about_exports(questions answer) { exports_ = std::move(answer); }
   /// The same about a tenant's move.
   void answer_about_moves(questions answer) { moves_ = std::move(answer); }
   /// The same about a shard of a collection that is spread.
@@ -68,7 +70,7 @@ class peer_door final : public http_handler {
   counter_cell& received_bytes_;
   chunk_assembler chunks_;
   who_is_awake awake_;
-  questions backups_, cluster_backups_, moves_, shards_, damage_, costs_, segments_;
+  questions backups_, cluster_backups_, exports_, moves_, shards_, damage_, costs_, segments_;
   cluster_roll* roll_ = nullptr;
   cluster_audit* audit_ = nullptr;
   state_comparison* states_ = nullptr;

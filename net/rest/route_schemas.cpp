@@ -91,6 +91,12 @@ constexpr named_schema named[] = {
     {"Quota", "{tenant_id: string, storage: Limit, vectors: Limit, collections: Limit, graph: {nodes: Limit, relationships: Limit, storage: Limit},"
               " rate_limits: object, monthly: Limit, source: string, updated_at: string | null}"},
     {"TenantTiers", "{tenant_id: string, done?: boolean, collections: [{name: string, tier: \"disk\" | \"bucket\", vectors: integer, storage_bytes: integer, object_bytes: integer, reason?: string}]}"},
+    {"TenantLimits", "{vector_count|VectorCount|max_vectors?: integer | null, collection_count|CollectionCount|max_collections?: integer | null,"
+     " storage_bytes|storage|StorageBytes|max_storage_bytes?: integer | null, requests_per_month?: integer | null, requests_per_minute?: integer | null,"
+     " requests_per_hour?: integer | null, requests_per_day?: integer | null, node_count|max_nodes?: integer | null, relationship_count|max_relationships?: integer | null,"
+     " graph_storage_bytes|graph_storage?: integer | null}"},
+    {"Tenant", "{tenant_id: string, name: string | null, created_at: string | null, storage_used_bytes: integer, storage_quota_bytes: integer | null,"
+               " offloaded_bytes: integer, collections: integer, vectors: integer, active: boolean, state: string, leader: string, quota?: Quota}"},
     {"TenantState", "{tenant_id: string, state: string}"},
     {"IpLists", "{tenant_id?: string, allowlist?: [string], blocklist?: [string]}"},
     {"Migration", "{plan_id: string, phase: string, total: integer, succeeded: integer, failed: integer, skipped: integer, stopped: boolean}"},
@@ -290,21 +296,20 @@ constexpr route_schema schemas[] = {
     {"POST /hub/validate-key", "{valid: boolean, tenant_id: string | null, tenant_name: string, permissions: [string], allowed_functions: [string] | null, expires_at: string | null, validated_at: string}", "{key?: string}?", ""},
     {"POST /hub/events", "{accepted: integer, duplicates: integer, failed: [string]}", "{events: [{id: string, type: string, tenant_id?: string, key_id?: string, key_sha256?: string}]}", ""},
     {"POST /hub/tenant/cleanup", "{tenant_id: string, collections_deleted: integer, vectors_deleted: integer, bytes_freed: integer, receipt: string, certificate: string, signature?: string, signed_by?: string, message: string}", "{tenant_id: string, confirm: boolean, delete_backups?: boolean, mode?: string}", ""},
-    {"GET /hub/tenant/{id}/stats", "{tenant_id: string, collection_count: integer, collections: [string], total_vectors: integer, storage_bytes: integer, state: string, leader: string, replicas: [string],"
+    {"GET /hub/tenant/{id}/stats", "{tenant_id: string, name: string | null, created_at: string | null, collection_count: integer, collections: [string], total_vectors: integer, storage_bytes: integer, state: string, leader: string, replicas: [string],"
      " quota: Quota, last_request_at: string | null}", "", ""},
-    {"POST /hub/tenant/{id}/migrate", "{success: boolean, tenant_id: string, migration_type: string, target_tenant_id?: string, export_path?: string, node_id?: string, collections_migrated: integer,"
+    {"POST /hub/tenant/{id}/migrate", "{success: boolean, tenant_id: string, migration_type: string, target_tenant_id?: string, export_path?: string, export_name?: string, node_id?: string, collections_migrated: integer,"
      " vectors_migrated: integer, message: string, dry_run: boolean, job_id: string, collections: [{name: string, status: string, vectors: integer, error: string | null}]}",
      "{migration_type: \"clone\" | \"transfer_ownership\" | \"export\", target_tenant_id?: string, delete_source?: boolean, format?: \"backup\" | \"jsonl\" | \"npy\" | \"fvecs\","
-     " export_path?: string, dry_run?: boolean}", ""},
+     " export_path?: string, overwrite?: boolean, dry_run?: boolean}", ""},
+    {"GET /hub/tenant/{id}/exports/{export}/{file}", "text", "", ""},
+    {"DELETE /hub/tenant/{id}/exports/{export}", "{tenant_id: string, export_name: string, deleted: boolean}", "", ""},
     {"GET /hub/tenant/{id}/exists", "{tenant_id: string, exists: boolean}", "", ""},
     {"POST /hub/tenant/{id}/suspend", "TenantState", "", ""},
     {"POST /hub/tenant/{id}/resume", "TenantState", "", ""},
     {"POST /hub/tenant/{id}/hibernate", "TenantState", "", ""},
     {"POST /hub/tenant/{id}/wake", "TenantState", "", ""},
-    {"PUT /hub/tenant/{id}/quota", "Quota", "{limits?: {vector_count|VectorCount|max_vectors?: integer | null, collection_count|CollectionCount|max_collections?: integer | null,"
-     " storage_bytes|storage|StorageBytes|max_storage_bytes?: integer | null, requests_per_month?: integer | null, requests_per_minute?: integer | null,"
-     " requests_per_hour?: integer | null, requests_per_day?: integer | null, node_count|max_nodes?: integer | null, relationship_count|max_relationships?: integer | null,"
-     " graph_storage_bytes|graph_storage?: integer | null} | null, expires_at?: string | null}", ""},
+    {"PUT /hub/tenant/{id}/quota", "Quota", "{limits?: TenantLimits | null, expires_at?: string | null}", ""},
     {"GET /hub/tenant/{id}/ip_lists", "IpLists", "", ""},
     {"PUT /hub/tenant/{id}/ip_lists", "IpLists", "{tenant_id?: string, allowlist?: [string] | null, blocklist?: [string] | null}", ""},
     {"GET /hub/migration", "{collections: [object], total: integer, plan_id: string | null}", "", ""},

@@ -59,7 +59,7 @@ inline bool calls_routes(const route& to) { return to.function == "mcp" || to.fu
 bool uses_graph(const route& to);
 
 /// Its handler writes to the connection, so it stays on that thread. All others may run on any (handler_ticket.hpp).
-inline bool may_stream(const route& to) { return to.function == "mcp" || to.function == "backup.download"; }
+inline bool may_stream(const route& to) { return to.function == "mcp" || to.function.ends_with(".download"); }
 
 struct route_match {
   const route* found = nullptr;

@@ -9,10 +9,11 @@ namespace waggle::rest {
 
 inline std::vector<route_schema> with_usage_routes(std::vector<route_schema> all) {
   const std::initializer_list<route_schema> own{
-      {"GET /cluster/tenants",
-       "{tenants: [{tenant_id: string, storage_used_bytes: integer, offloaded_bytes: integer, collections: integer, "
-       "vectors: integer, active: boolean, state: string, leader: string}], total: integer, next_cursor?: string}",
-       "", "limit?: integer, cursor?: string"},
+      {"GET /cluster/tenants", "{tenants: [Tenant], total: integer, next_cursor?: string}", "",
+       "limit?: integer, cursor?: string, name?: string"},
+      {"POST /cluster/tenants", "Tenant", "{name: string, tenant_id?: string, limits?: TenantLimits}", ""},
+      {"GET /cluster/tenants/{id}", "Tenant", "", ""},
+      {"PATCH /cluster/tenants/{id}", "Tenant", "{name: string}", ""},
       {"GET /cluster/costs",
        "{tenants: [{tenant_id: string, cpu_us: integer, total_cpu_us: integer, memory_bytes: integer, disk_bytes: "
        "integer}], nodes_missing: [string], next_cursor?: string}",

@@ -42,6 +42,7 @@ std::string encode_copy_job(const copy_job& job) {
   w.begin_object().member("id", job.id).member("from", to_string(job.from)).member("type", name_of(job.wish.kind));
   w.member("target", to_string(job.wish.target)).member("delete_source", job.wish.delete_source);
   w.member("format", name_of(job.wish.format)).member("wanted_directory", job.wish.directory).member("directory", job.directory);
+  if (job.wish.overwrite) w.member("overwrite", true);
   w.member("from_erasures", job.from_erasures).member("target_erasures", job.target_erasures);
   w.member("started_ms", job.started_ms).member("ended_ms", job.ended_ms).end_object();
   return out;
@@ -55,6 +56,7 @@ result<copy_job> decode_copy_job(std::string_view json) {
   job.wish.kind = in.one_of<copy_kind>("type", kinds);
   job.wish.target = in.tenant("target");
   job.wish.delete_source = in.flag("delete_source");
+  job.wish.overwrite = in.flag("overwrite");
   job.wish.format = in.one_of<export_format>("format", formats);
   job.wish.directory = in.text("wanted_directory");
   job.directory = in.text("directory");

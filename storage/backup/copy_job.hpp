@@ -32,6 +32,7 @@ struct copy_wish {
   bool delete_source = false;  ///< each collection, once it is elsewhere
   export_format format = export_format::backup;
   std::string directory = {};  ///< of the files; "": the node finds a name
+  bool overwrite = false;      ///< a clone replaces the target's collections of the same name
   bool operator==(const copy_wish&) const = default;
 };
 

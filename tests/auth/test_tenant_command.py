@@ -43,7 +43,7 @@ def test_every_act(tenants, acme):
         assert run(tenants, act, tenant) == (0, {"tenant_id": tenant, "state": state})
         assert (client.get("/health").status == 200) == (act != "suspend")
     assert "active" in run(tenants, "wake", tenant, form="table")[1]
-    assert run(tenants, "suspend", "nonsense")[0] == 1
+    assert run(tenants, "suspend", "nonsense")[0] == 5
     assert run(tenants, "hibernate", new_tenant())[0] == 5
 
 

@@ -184,7 +184,7 @@ class OwnTenants:
 
     @staticmethod
     def has(example):
-        return example.path.endswith("/ip_lists")
+        return example.path.endswith("/ip_lists") or example.function == "tenant.create"
 
     def ready(self, _):
         return self.client, {}, {}
@@ -223,7 +223,7 @@ class Tenants:
 
     @staticmethod
     def has(example):
-        of_hub = example.path.startswith(("/hub/", "/cluster/keys", "/cluster/usage", "/cluster/costs", "/cluster/stats/self")) or example.is_("GET", "/cluster/tenants")
+        of_hub = example.path.startswith(("/hub/", "/cluster/keys", "/cluster/usage", "/cluster/costs", "/cluster/stats/self")) or example.path in ("/cluster/tenants", "/cluster/tenants/{id}")
         return (of_hub or example.function == "tenant.set_owner") and not OwnTenants.has(example)
 
     def ready(self, example):
@@ -245,6 +245,8 @@ class Tenants:
             real[BACKUP] = self.acme.ok("POST", "/hub/backups", {"name": "one"})["backup"]["id"]
         if example.function == "tenant.migrate":
             real["22222222-2222-4222-8222-222222222222"] = self.hub.user("target")  # one that has nothing in the way
+        if example.function.startswith("tenant.export."):
+            real["nightly"] = operator.ok("POST", f"/hub/tenant/{ACME}/migrate", {"migration_type": "export"})["export_name"]
         own = example.function.startswith(("usage.", "keys.", "backup.", "get_stats"))
         if example.function == "tenant.set_owner":
             real["docs"] = f"user_{ACME}:docs"
@@ -259,7 +261,7 @@ class Nodes:
 
     @staticmethod
     def has(example):
-        return example.path.startswith(("/cluster/", "/replication/")) and not Tenants.has(example) and not Encrypted.has(example)
+        return example.path.startswith(("/cluster/", "/replication/")) and not any(realm.has(example) for realm in (Tenants, OwnTenants, Encrypted))
 
     @property
     def client(self):

@@ -33,11 +33,11 @@ READS = names("""accounts list, audit tail, audit verify, backup jobs, backup li
     tenant tiers, upgrade status, usage, version""")
 ADDS = names("""add-groups, backup consolidate, backup create, backup drill, backup upload, cluster backup create,
     cluster restore, collections create, hub keys create, init, join, keys create, migrate execute, migrate plan,
-    tenant clone, tenant export, token create""")
+    tenant create, tenant export, token create""")
 KEEPS_THE_DATA = names("""backup job, backup schedule, cluster backup cancel, compact, drain, failover, keys rotate,
     move, rebalance, resync, scrub, tenancy convert, tenancy encrypt, tenancy rotate-key, tenant hibernate,
-    tenant ip-lists, tenant offload, tenant onload, tenant quota, tenant resume, tenant suspend, tenant wake,
-    upgrade hold, upgrade release""")
+    tenant ip-lists, tenant offload, tenant onload, tenant quota, tenant rename, tenant resume, tenant suspend,
+    tenant wake, upgrade hold, upgrade release""")
 WRITES_WHAT_ITS_INPUT_SAYS = names("cypher, graph import, import, mcp, upsert")
 HARMLESS = READS | ADDS | KEEPS_THE_DATA | WRITES_WHAT_ITS_INPUT_SAYS
 
@@ -57,6 +57,7 @@ ASKS = {
     "migrate rollback": ID,
     "remove": "2",
     "tenant cleanup": ID,
+    "tenant clone": f"{ID} --to {OTHER} --overwrite",
     "tenant transfer": f"{ID} --to {OTHER}",
     "upgrade finalize": "",
 }

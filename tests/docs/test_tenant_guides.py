@@ -81,7 +81,7 @@ def test_tenants(shell):
 
     assert ACME in shell.run(block("tenants", "tenant suspend"), replace={"resume": try_the_key}).of("tenant list")
     shell.run(block("tenants", "tenant export"))
-    (exported,) = shell.directory.glob("data-hub/_node/exports/**/*.jsonl")
+    (exported,) = shell.directory.glob("acme-export/*.jsonl")
     assert json.loads(exported.read_text())["id"] == "a"
     shell.run(block("tenants", "tenant transfer"))
     assert (contents(shell, ACME_KEY), contents(shell, BIRCH_KEY)) == ({}, {"docs": ["a"]})
@@ -103,10 +103,12 @@ def test_tenants(shell):
 
 
 def test_the_sdk_guide(shell):
-    start_with_hub(shell)
+    shell.run(block("multi-tenant", "cluster.trust"))
+    shell.wait_for_node()
+    shell.run(block("multi-tenant", "--operator"))
     shell.python(
         block("multi-tenant", "import Client"),
-        block("multi-tenant", "x-hivehub-service"),
+        block("multi-tenant", "x-hivehub-user-id"),
         block("multi-tenant", "import QuotaExceededError"),
         block("multi-tenant", "import RateLimitError"),
         block("multi-tenant", "import PermissionDeniedError"),

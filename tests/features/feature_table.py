@@ -254,6 +254,22 @@ def clone(tenant):
     target.clear()
 
 
+def overwriting_clone(tenant):
+    target = Tenant(tenant.deployment, tenant.features)
+    migrate(tenant, "clone", target_tenant_id=target.id)
+    yield
+    migrate(tenant, "clone", target_tenant_id=target.id, overwrite=True)
+    tenant.check(target.client())
+    target.clear()
+
+
+def tenant_names(tenant):
+    name, path = f"{MARKER} {tenant.id}", f"/cluster/tenants/{tenant.id}"
+    tenant.deployment.operator().ok("PATCH", path, {"name": name})
+    is_erased = "erasure" in (yield)
+    assert tenant.deployment.operator().ok("GET", path)["name"] == (None if is_erased else name)
+
+
 def transfer(tenant):
     yield
     target = Tenant(tenant.deployment, tenant.features)
@@ -355,11 +371,13 @@ FEATURES = {
     "hibernation": Feature(hibernation, tenant_request=("POST", "/hub/tenant/{id}/hibernate")),
     "offloading": Feature(offloading, ("offloading",), ("POST", "/hub/tenant/{id}/offload")),
     "clone": Feature(clone, tenant_request=MIGRATE),
+    "overwriting_clone": Feature(overwriting_clone, tenant_request=MIGRATE),
     "export": Feature(export, tenant_request=MIGRATE),
     "transfer": Feature(transfer, tenant_request=MIGRATE),
     "documents": Feature(documents, ("model",)),
     "reembedding": Feature(reembedding, ("model",)),
     "quotas": Feature(quotas, tenant_request=("PUT", "/hub/tenant/{id}/quota")),
+    "tenant_names": Feature(tenant_names, tenant_request=("GET", "/cluster/tenants/{id}")),
     "erasure": Feature(erasure, tenant_request=("POST", "/hub/tenant/cleanup")),
     "tenants": Feature(tenants, tenant_request=("GET", "/cluster/tenants")),
 }

@@ -24,7 +24,7 @@ command_failure failure_of(const http_response& response) {
   if (status == 404) why.code = exit_code::not_found;
   if (status == 409 || status == 412) why.code = exit_code::conflict;
   if (why.node_code == "TENANT_REQUIRED")
-    why.remedy = "use the tenant's key, or name the tenant: `backup` takes --user UUID, and some other commands --tenant UUID";
+    why.remedy = "use the tenant's key, or name the tenant: `backup` takes --user UUID, and other commands --tenant";
   else if (why.node_code == "TENANT_SUSPENDED")
     why.remedy = "the tenant must be active, here and in HiveHub";
   else if (status == 401)
@@ -68,7 +68,7 @@ outcome<json_value> node_api::del(const std::string& target) & {
   return call(request);
 }
 
-outcome<json_value> node_api::call(const http_request& request) {
+outcome<json_value> node_api::call(const http_request& request) & {
   // The node drops a trailing slash, so an empty name would lead to the route above the intended one.
   if (const auto path = request.target.substr(0, request.target.find('?')); path.size() > 1 && path.ends_with('/'))
     return command_failure(exit_code::usage, "A name or id is empty");

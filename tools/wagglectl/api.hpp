@@ -22,12 +22,12 @@ class node_api {
   outcome<json_value> post(const std::string& target, std::string body) &;
   outcome<json_value> put(const std::string& target, std::string body) &;
   outcome<json_value> del(const std::string& target) &;
+  outcome<json_value> call(const http_request& request) &;
   /// Any status.
   outcome<http_response> raw(const http_request& request) { return client_.send(request); }
   const endpoint& where() const { return client_.where(); }
 
  private:
-  outcome<json_value> call(const http_request& request);
   http_client client_;
   json_parser parser_;
 };

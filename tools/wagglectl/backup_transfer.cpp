@@ -27,17 +27,11 @@ std::string backups_target(const std::string& user, const std::string& rest) {
   return "/hub/backups" + rest + (user.empty() ? "" : "?user_id=" + encode_segment(user));
 }
 
-outcome<std::uint64_t> download_backup(command_context& context, const std::string& user, const std::string& id, std::ostream& out) {
-  auto api = context.api();
-  const auto root = api.get(backups_target(user, "/" + encode_segment(id)));
-  if (!root) return root.error();
-  std::uint64_t size = 0;
-  static_cast<void>((*root)["backup"]["size_bytes"].get_uint64(size));
-  const std::string checksum(text_of((*root)["backup"]["checksum"]));
+outcome<std::uint64_t> download_file(node_api& api, const std::string& target, std::uint64_t size, std::string_view checksum, std::ostream& out) {
   sha256_stream hash;
   for (std::uint64_t have = 0; have < size && out;) {
     http_request part;
-    part.target = backups_target(user, "/" + encode_segment(id) + "/download");
+    part.target = target;
     part.repeatable = true;
     part.headers.emplace_back("Range", "bytes=" + std::to_string(have) + "-" + std::to_string(std::min(size, have + part_bytes) - 1));
     const auto response = api.raw(part);
@@ -48,8 +42,18 @@ outcome<std::uint64_t> download_backup(command_context& context, const std::stri
     have += response->body.size();
   }
   if (out.flush() && hash.take_hex() != checksum)
-    return command_failure(exit_code::failed, "The downloaded backup does not match its checksum");
+    return command_failure(exit_code::failed, "The downloaded file does not match its checksum");
   return size;
+}
+
+outcome<std::uint64_t> download_backup(command_context& context, const std::string& user, const std::string& id, std::ostream& out) {
+  auto api = context.api();
+  const auto root = api.get(backups_target(user, "/" + encode_segment(id)));
+  if (!root) return root.error();
+  std::uint64_t size = 0;
+  static_cast<void>((*root)["backup"]["size_bytes"].get_uint64(size));
+  const std::string checksum(text_of((*root)["backup"]["checksum"]));
+  return download_file(api, backups_target(user, "/" + encode_segment(id) + "/download"), size, checksum, out);
 }
 
 outcome<json_value> upload_backup(backup_work& work, const std::string& user, std::istream& in, const std::string& name) {

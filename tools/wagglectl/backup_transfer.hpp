@@ -10,6 +10,8 @@ namespace waggle::ctl {
 
 /// A path below /hub/backups.
 std::string backups_target(const std::string& user, const std::string& rest);
+/// In byte ranges, and compared with its SHA-256. Returns `size`.
+outcome<std::uint64_t> download_file(node_api& api, const std::string& target, std::uint64_t size, std::string_view checksum, std::ostream& out);
 /// Compared with its checksum; how many bytes it has. Whether `out` took them, it says itself.
 outcome<std::uint64_t> download_backup(command_context& context, const std::string& user, const std::string& id, std::ostream& out);
 /// Its job, when it has ended. `in` is read twice. `name`: "" = whatever the node calls it.

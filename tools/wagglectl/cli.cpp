@@ -25,6 +25,7 @@
 #include "tools/wagglectl/tenancy.hpp"
 #include "tools/wagglectl/tenant_arguments.hpp"
 #include "tools/wagglectl/tenant_copies.hpp"
+#include "tools/wagglectl/tenant_names.hpp"
 #include "tools/wagglectl/upgrade.hpp"
 
 namespace waggle::ctl {
@@ -86,6 +87,7 @@ struct command_line {
   bool delete_backups = false;
   std::vector<CLI::App*> tenant_acts;
   std::optional<tenant_copy_commands> tenant_copies;
+  std::optional<tenant_name_commands> tenant_names;
   std::optional<tenancy_commands> tenancy;
   migrate_options migrate;
   CLI::App* migrate_scan = nullptr;
@@ -153,6 +155,7 @@ struct command_line {
     completion->add_option("shell", shell, "bash, zsh or fish")
         ->required()
         ->check(CLI::IsMember({"bash", "zsh", "fish"}));
+    add_tenant_arguments(app);
   }
 
  private:
@@ -288,8 +291,9 @@ struct command_line {
   void add_tenant() {
     auto* tenant = app.add_subcommand("tenant", "Manage tenants");
     tenant->require_subcommand(1)->fallthrough();
+    tenant_names.emplace(*tenant);
     auto* c = ip_lists_command = tenant->add_subcommand("ip-lists", "Show or set a tenant's IP rules");
-    c->add_option("tenant", ip_lists.tenant, "UUID of the tenant")->required();
+    c->add_option("tenant", ip_lists.tenant, "Name or UUID of the tenant")->required();
     c->add_option("--allow", ip_lists.allow, "Allow only these comma-separated addresses and networks")->delimiter(',');
     c->add_option("--block", ip_lists.block, "Block these comma-separated addresses and networks")->delimiter(',');
     c->add_flag("--clear", ip_lists.clear, "Remove the lists that this command does not name");
@@ -297,7 +301,7 @@ struct command_line {
     tenant_show = tenant->add_subcommand("show", "Describe a tenant");
     tenant_cleanup = tenant->add_subcommand("cleanup", "Erase a tenant and its data");
     tenant_cleanup->add_flag("--delete-backups", delete_backups, "Also delete the tenant's backups");
-    for (auto* command : {tenant_show, tenant_cleanup}) command->add_option("tenant", tenant_id, "UUID of the tenant")->required();
+    for (auto* command : {tenant_show, tenant_cleanup}) command->add_option("tenant", tenant_id, "Name or UUID of the tenant")->required();
     const std::pair<const char*, const char*> acts[] = {{"suspend", "Reject a tenant's requests and keep its data"},
                                                         {"resume", "End a tenant's suspension"},
                                                         {"hibernate", "Unload a tenant from memory until its next request"},
@@ -307,18 +311,11 @@ struct command_line {
                                                         {"tiers", "List a tenant's collections on disk and in the bucket"}};
     for (const auto& [name, help] : acts) {
       tenant_acts.push_back(tenant->add_subcommand(name, help)->fallthrough());
-      tenant_acts.back()->add_option("tenant", tenant_id, "UUID of the tenant")->required();
+      tenant_acts.back()->add_option("tenant", tenant_id, "Name or UUID of the tenant")->required();
     }
     auto* q = tenant_quota = tenant->add_subcommand("quota", "Show a tenant's limits, or override those that are named");
-    q->add_option("tenant", quota.tenant, "UUID of the tenant")->required();
-    for (const char* name : {"collection_count", "vector_count", "storage_bytes", "requests_per_month", "requests_per_minute",
-                             "requests_per_hour", "requests_per_day", "node_count", "relationship_count", "graph_storage_bytes"}) {
-      std::string option = "--" + std::string(name);
-      std::replace(option.begin(), option.end(), '_', '-');
-      std::string help = "Maximum " + std::string(name);
-      std::replace(help.begin(), help.end(), '_', ' ');
-      q->add_option(option, quota.limits[name], help);
-    }
+    q->add_option("tenant", quota.tenant, "Name or UUID of the tenant")->required();
+    add_limit_options(*q, quota.limits);
     q->add_option("--expires-at", quota.expires_at, "When the overrides expire, such as 2026-01-31T12:00:00Z, or never");
     q->add_flag("--clear", quota.clear, "Remove the overrides that this command does not name");
     for (auto* command : {c, tenant_list, tenant_show, tenant_cleanup, q}) command->fallthrough();
@@ -405,8 +402,7 @@ outcome<exit_code> dispatch(command_line& line, console& io, const environment& 
   }
   auto context = make_context(line, io, env);
   if (!context) return context.error();
-  if (!line.new_tenant)
-    if (auto known = check_tenant_arguments(line.app, *context); !known) return known.error();
+  if (auto known = resolve_tenant_arguments(line.app, *context, !line.new_tenant); !known) return known.error();
   if (line.accounts->parsed()) return line.accounts->run(*context);
   if (line.upgrade->parsed()) return run_upgrade(*context, *line.upgrade);
   if (line.cluster->parsed()) return line.cluster->run(*context);
@@ -443,6 +439,7 @@ outcome<exit_code> dispatch(command_line& line, console& io, const environment& 
   if (line.tenant_show->parsed()) return run_tenant_show(*context, line.tenant_id);
   if (line.tenant_quota->parsed()) return run_tenant_quota(*context, line.quota);
   if (line.tenant_cleanup->parsed()) return run_tenant_cleanup(*context, line.tenant_id, line.delete_backups);
+  if (line.tenant_names->parsed()) return line.tenant_names->run(*context);
   if (line.tenant_copies->parsed()) return line.tenant_copies->run(*context);
   for (const auto* act : line.tenant_acts)
     if (act->parsed()) return run_tenant_act(*context, line.tenant_id, act->get_name());

@@ -28,7 +28,7 @@ move_commands::move_commands(CLI::App& app) {
   auto* pause = rebalance_->add_flag("--pause", pause_, "Pause the rebalance: start no further moves")->excludes(status);
   rebalance_->add_flag("--resume", resume_, "Resume a paused rebalance")->excludes(status)->excludes(pause);
   move_ = app.add_subcommand("move", "Move a tenant to a node, which becomes its leader");
-  move_->add_option("tenant", tenant_, "UUID of the tenant")->required()->type_name("UUID");
+  move_->add_option("tenant", tenant_, "Name or UUID of the tenant")->required()->type_name("UUID");
   move_->add_option("--to", node_, "Name or number of the destination node")->required();
   move_->add_flag("--with-shard", with_shard_, "Move the tenant's whole replication group, including its other tenants");
   move_->add_option("--replica", replica_, "With --with-shard, name or number of the node whose replica moves (default: the leader)");

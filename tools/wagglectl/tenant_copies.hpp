@@ -22,8 +22,8 @@ class tenant_copy_commands {
   std::string request(bool dry_run) const;
 
   CLI::App *clone_, *transfer_, *export_;
-  std::string from_, to_, format_, name_;
-  bool dry_run_ = false;
+  std::string from_, to_, format_, name_, directory_;
+  bool dry_run_ = false, overwrite_ = false;
 };
 
 }  // namespace waggle::ctl

@@ -57,7 +57,7 @@ outcome<exit_code> run_tenant_list(command_context& context) {
     for (const auto item : list.as_array()) {
       const json_value t(item);
       all.append(all.size() > 1 ? "," : "").append(t.to_text());
-      rows.push_back({shown(t["tenant_id"]), shown(t["state"]), shown(t["collections"]), shown(t["vectors"]),
+      rows.push_back({shown(t["tenant_id"]), shown(t["name"]), shown(t["state"]), shown(t["collections"]), shown(t["vectors"]),
                       shown_bytes(t["storage_used_bytes"]), shown_bytes(t["storage_quota_bytes"]), shown_bytes(t["offloaded_bytes"])});
     }
     const auto next = text_of((*root)["next_cursor"]);
@@ -66,7 +66,7 @@ outcome<exit_code> run_tenant_list(command_context& context) {
   if (context.json())
     context.io.out << "{\"tenants\":" << all << "]}\n";
   else
-    print_table(context.io.out, {"TENANT", "STATE", "COLLECTIONS", "VECTORS", "STORAGE", "QUOTA", "OFFLOADED"}, rows);
+    print_table(context.io.out, {"TENANT", "NAME", "STATE", "COLLECTIONS", "VECTORS", "STORAGE", "QUOTA", "OFFLOADED"}, rows);
   return exit_code::ok;
 }
 
@@ -75,6 +75,8 @@ outcome<exit_code> run_tenant_show(command_context& context, const std::string& 
   const auto root = api.get(route_of(tenant, "stats"));
   return answer(context, root, [&](json_value t) {
     print_pairs(context.io.out, {{"tenant", shown(t["tenant_id"])},
+                                 {"name", shown(t["name"])},
+                                 {"created", shown(t["created_at"])},
                                  {"state", shown(t["state"])},
                                  {"collections", shown(t["collection_count"])},
                                  {"vectors", shown(t["total_vectors"])},

@@ -17,6 +17,7 @@
 #include "cluster/control/node_secrets.hpp"
 #include "net/admin/costs.hpp"
 #include "net/admin/damage.hpp"
+#include "net/admin/exports.hpp"
 #include "net/admin/offload.hpp"
 #include "net/admin/services.hpp"
 #include "net/admin/upgrade.hpp"
@@ -374,6 +375,7 @@ rest::route_table node::routes() {
   table.add(rest::tenant_admin_routes, {config_, state_, door, *tenancy_->keeper, roll, *data_->grants, usage.limits, usage.writer, usage.ledgers,
                                         tenancy_->events.get(), tenancy_->backups.get(), known_.standings, known_.identities.get(), access_->hub.get()});
   table.add(rest::transfer_routes, {state_, door, known_.standings, roll, *tenancy_->migration, tenancy_->copies.get()});
+  table.add(rest::export_routes, {state_, *tenancy_->exports});
   table.add(rest::backup_routes, {config_, tenancy_->backups.get()});
   table.add(rest::cluster_backup_routes, {tenancy_->cluster_backups.get()});
   if (const auto& control = cluster_->controller)

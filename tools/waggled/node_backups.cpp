@@ -5,6 +5,8 @@
 namespace waggle {
 
 result<void> node::open_backups() {
+  tenancy_->exports = std::make_unique<export_files>(*runtime_, std::filesystem::absolute(config_.tenancy.export_dir), cluster_->rpc.get());
+  if (card_) cluster_->listener->answer_about_exports([this](std::uint64_t, std::string question) { return tenancy_->exports->answer(std::move(question)); });
   if (config_.cluster.enabled) {
     auto write_down = [this](const copy_job& job) {
       if (access_->audit) access_->audit->record_done("TENANT_COPIED", "tenant.migrate", job.from, outcome_of(job));

@@ -33,6 +33,7 @@
 #include "actors/tenancy/tenant_census.hpp"
 #include "actors/tenancy/tenant_costs.hpp"
 #include "actors/tenancy/tenant_keeper.hpp"
+#include "actors/transfer/export_files.hpp"
 #include "actors/transfer/tenant_copies.hpp"
 #include "actors/transfer/tenant_migration.hpp"
 #include "net/http/liveness_server.hpp"
@@ -132,6 +133,7 @@ struct tenancy_subsystem {
   std::unique_ptr<tenant_costs> costs;
   std::unique_ptr<hub_events> events;  ///< null without hub.enabled
   std::unique_ptr<tenant_migration> migration;
+  std::unique_ptr<export_files> exports;
   std::unique_ptr<tenant_copies> copies;    ///< null in standalone mode
   std::unique_ptr<bucket> s3;               ///< null without backup.s3
   std::unique_ptr<backup_service> backups;  ///< null without backup.enabled, as is the next

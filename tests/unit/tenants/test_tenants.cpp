@@ -1,6 +1,8 @@
 // Standings, limits of operators, and events that were seen: as records and in memory.
 #include <doctest/doctest.h>
 
+#include <fstream>
+
 #include "actors/tenancy/hub_events.hpp"
 #include "actors/tenancy/standing_book.hpp"
 
@@ -59,6 +61,32 @@ TEST_CASE("standing book: the newest record counts, and an expired limit does no
   CHECK(book.select([](const auto& s) { return s.state == tenant_state::suspended; }).size() == 1);
   book.take({record(tenant(1), tenant_standing{}, 6)});
   CHECK(book.state_of(tenant(1)) == tenant_state::active);
+}
+
+TEST_CASE("standing: version 2 is its golden file") {
+  std::string golden;
+  std::getline(std::ifstream("tests/golden/tenant_status_v2.json"), golden);
+  const auto read = decode_standing(golden);
+  REQUIRE(read.has_value());
+  CHECK(read->name == "Acme \"Bée\"");
+  CHECK(read->created_ms == 1'700'000'000'000);
+  CHECK(read->creation == "9f86d081");
+  CHECK(encode_standing(*read) == golden);
+}
+
+TEST_CASE("standing book: a name passes to another tenant, in whichever order the records come") {
+  tenant_standing acme, renamed;
+  acme.name = "acme";
+  renamed.name = "old";
+  standing_book book;
+  book.take({record(tenant(1), acme, 1), {std::string(name_locks_space), "82", "{}", 1}});
+  book.take({record(tenant(2), acme, 3), record(tenant(1), renamed, 2), record(tenant(1), acme, 1)});
+  CHECK(book.named("acme") == std::vector{tenant(2)});
+  CHECK(book.named("old") == std::vector{tenant(1)});
+  CHECK(book.name_lock_version("82") == 1);
+  book.take({{std::string(standings_space), to_string(tenant(2)), std::nullopt, 4}});
+  CHECK(book.named("acme").empty());
+  CHECK(book.named("").empty());
 }
 
 TEST_CASE("event book: ids are known until they are erased, oldest first") {

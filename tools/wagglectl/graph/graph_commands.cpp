@@ -83,9 +83,6 @@ bool graph_commands::parsed() const { return cypher_->parsed() || import_->parse
 bool graph_commands::writes_csv() const { return cypher_->parsed(); }
 
 outcome<exit_code> graph_commands::run(command_context& context, retry_policy policy) const {
-  const bool has_tenant = cypher_->count("--tenant") + import_->count("--tenant") + stats_->count("--tenant") > 0;
-  if (tenant_id id; has_tenant && !parse_uuid(tenant_, id.bytes))
-    return command_failure(exit_code::usage, "--tenant takes a UUID");
   context.client.tenant = tenant_;
   if (cypher_->parsed()) return run_cypher(context, cypher_options_);
   if (stats_->parsed()) return run_graph_stats(context);

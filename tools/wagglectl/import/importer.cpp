@@ -48,7 +48,7 @@ outcome<void> importer::find_sources() {
   auto print = sources_.several ? fingerprint_files(paths) : fingerprint_file(first);
   if (!print) return usage(print.error().message);
   fingerprint_ = *print;
-  state_file_ = state_path(sources_.several ? options_.sources.front() : first, where_.text(), options_.collection);
+  state_file_ = state_path(sources_.several ? options_.sources.front() : first, where_.text() + client_.tenant, options_.collection);
   return {};
 }
 

@@ -44,7 +44,7 @@ result<void> admission::authorize(const principal& who, char permission_class, s
   return {};
 }
 
-/// Who acts for a suspended tenant may read, save and delete what it has.
+/// Who acts for a suspended tenant may read, save and delete what it has. A backend no longer serves it.
 result<void> admission::admit_tenant(const principal& who, char needed, std::string_view function) const {
   if (who.suspended) return failure(ec::tenant_suspended);
   if (!who.tenant) return {};
@@ -53,7 +53,9 @@ result<void> admission::admit_tenant(const principal& who, char needed, std::str
   const bool suspended = state == tenant_state::suspended || mode_.suspended_by_hub(*who.tenant);
   const bool changes_nothing = needed == 'R' || needed == 'D' || needed == 'O' || saves_or_drops_backups(function);
   const bool operator_looks = is_operator_for_tenant(who) && changes_nothing;
-  return suspended && !operator_looks ? failure(ec::tenant_suspended) : result<void>();
+  const bool serves = is_backend_for_tenant(who, config_) && !function.starts_with("backup.");
+  const bool passes = (operator_looks && !serves) || administers_tenant(who, config_, function);
+  return suspended && !passes ? failure(ec::tenant_suspended) : result<void>();
 }
 
 }  // namespace waggle::ops

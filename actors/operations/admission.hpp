@@ -36,9 +36,20 @@ inline bool is_operator_for_tenant(const principal& who) {
   return who.on_behalf && who.kind != principal_kind::service;
 }
 
-/// A tenant does not pay for the requests of an operator who acts for it.
+/// Without HiveHub, a backend serves its tenants with an operator's key, as HiveHub's services do otherwise.
+inline bool is_backend_for_tenant(const principal& who, const request_settings& config) {
+  return who.on_behalf && who.kind == principal_kind::local_key && !config.hub.enabled;
+}
+
+/// A backend must be able to revoke the keys and read the usage of a tenant that has reached its limits.
+inline bool administers_tenant(const principal& who, const request_settings& config, std::string_view function) {
+  return is_backend_for_tenant(who, config) && (is_about_identity(function) || function.starts_with("usage."));
+}
+
+/// A tenant does not pay for the requests of an operator who acts for it, but for those of a backend.
 inline bool is_metered(const principal& who, const request_settings& config) {
-  return !config.cluster.enabled || (who.tenant && !is_operator_for_tenant(who));
+  return !config.cluster.enabled ||
+         (who.tenant && (!is_operator_for_tenant(who) || is_backend_for_tenant(who, config)));
 }
 
 /// What the check needs to know of the node's authenticator.

@@ -273,7 +273,7 @@ bool pipeline::is_billed(const principal& who, const route& to) const {
 
 /// Only cluster mode has rate limits for tenants; an operator has none, and uses up nobody's.
 std::optional<rate_limits> pipeline::rates_of(const principal& who) const {
-  if (!config_.cluster.enabled || !who.tenant || ops::is_operator_for_tenant(who)) return std::nullopt;
+  if (!config_.cluster.enabled || !ops::is_metered(who, request_config_)) return std::nullopt;
   return who.rate_limits_of_key;
 }
 
@@ -347,8 +347,9 @@ boost::asio::awaitable<result<http_response>> pipeline::answer_as(principal_ptr 
   const bool counts = is_billed(*who, *match.found);
   const auto& tenant = scope.who().tenant();
   const auto began_us = system_clock().steady_us();
-  const admission_options options{activity::request, counts, is_free ? std::nullopt : rates_of(*who), waits_for,
-                                  !is_free && ops::is_metered(*who, request_config_)};
+  const bool is_exempt = is_free || ops::administers_tenant(*who, request_config_, match.found->function);
+  const admission_options options{activity::request, counts, is_exempt ? std::nullopt : rates_of(*who), waits_for,
+                                  !is_exempt && ops::is_metered(*who, request_config_)};
   admission_ticket mine;
   const auto admitted = co_await tenants_.ledgers.admit(scope, options, mine);
   outcome.was_in_doubt = mine.moving;

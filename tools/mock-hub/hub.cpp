@@ -163,7 +163,7 @@ answer hub::control(const request& call) {
 answer hub::change(const std::string& door, const request& call, unix_ms at) {
   try {
     if (door == "control") return control_api(*this, call, at).serve();
-    if (is_for_sdk(call, options_)) return sdk::serve(records_, call, at, options_.graph_usage);
+    if (is_for_sdk(call, options_)) return sdk::serve(records_, call, at, options_.meant);
     const auto route = find_route(call.method, call.path);  // a change log may be of the other protocol
     return route ? serve_operation(records_, *route, call, at) : error_answer(404, "there is no such path");
   } catch (const refusal& why) {

@@ -8,6 +8,7 @@
 
 #include "tools/mock-hub/faults.hpp"
 #include "tools/mock-hub/operations.hpp"
+#include "tools/mock-hub/sdk_operations.hpp"
 
 namespace waggle::mock {
 
@@ -17,7 +18,7 @@ struct hub_options {
   json::object seed;      ///< see seed_file.hpp
   std::string state_dir;  ///< empty: the state ends with the process
   bool sdk = false;       ///< serves the routes of HiveHub's SDK instead of the path sets
-  std::string graph_usage = "totals";  ///< see `sdk::serve`
+  sdk::meanings meant = {};
 };
 
 /// A request that arrived: its place in the journal, where it goes, and what will go wrong.

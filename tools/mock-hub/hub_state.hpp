@@ -19,6 +19,7 @@ struct user {
   std::string status = "active";  ///< active, suspended, inactive, deleted
   unix_ms created_at = 0;
   limit_map limits;
+  std::vector<std::string> projects;
   json::object quota_extras;            ///< members of the quota answer as they are: period, lease
   std::string quota_shape = "limits";   ///< which of the shapes of shapes.hpp the quota answer has
   bool quota_nested = false;            ///< the answer is {"quota": …}

@@ -16,7 +16,8 @@ using asio::ip::tcp;
 
 struct arguments {
   std::string listen = "127.0.0.1:12000", control = "127.0.0.1:12001";
-  std::string seed_file, state_dir, tls_cert, tls_key, service_key, protocol = "paths", graph_usage = "totals";
+  std::string seed_file, state_dir, tls_cert, tls_key, service_key, protocol = "paths";
+  sdk::meanings meant;
   std::uint64_t rng_seed = 1;
 };
 
@@ -47,7 +48,7 @@ void run(const arguments& a) {
     throw std::runtime_error("--control must be a loopback address: it has no key");
   hub_options options{.service_key = a.service_key, .rng_seed = a.rng_seed, .seed = {}, .state_dir = a.state_dir};
   options.sdk = a.protocol == "sdk";
-  options.graph_usage = a.graph_usage;
+  options.meant = a.meant;
   if (!a.seed_file.empty()) options.seed = read_seed_file(a.seed_file);
   hub of(std::move(options), [] { return waggle::system_clock().unix_ms(); });
 
@@ -74,8 +75,14 @@ int main(int argc, char** argv) {
   app.add_option("--control", a.control, "where /__mock listens, loopback only")->capture_default_str();
   app.add_option("--protocol", a.protocol, "which routes it serves, as the node's hub.protocol")
       ->check(CLI::IsMember({"paths", "sdk"}))->capture_default_str();
-  app.add_option("--graph-usage", a.graph_usage, "what the figures of the SDK's graph usage mean; mixed: bytes are a total")
+  app.add_option("--graph-usage", a.meant.graph_usage, "what the figures of the SDK's graph usage mean; mixed: bytes are a total")
       ->check(CLI::IsMember({"totals", "increments", "mixed"}))->capture_default_str();
+  app.add_option("--vector-usage", a.meant.vector_usage, "what the figures of the SDK's collection usage mean")
+      ->check(CLI::IsMember({"totals", "increments"}))->capture_default_str();
+  app.add_option("--vector-limit", a.meant.vector_limit, "what the SDK's max_vectors limits")
+      ->check(CLI::IsMember({"user", "collection"}))->capture_default_str();
+  app.add_option("--projects", a.meant.projects, "checked: the SDK's project_id must be one of a user's projects")
+      ->check(CLI::IsMember({"any", "checked"}))->capture_default_str();
   app.add_option("--seed-file", a.seed_file, "users, keys and faults to begin with (YAML)");
   app.add_option("--rng-seed", a.rng_seed, "of drawn ids, keys and faults")->capture_default_str();
   app.add_option("--state-dir", a.state_dir, "keeps the records in this directory; what is there goes before the seed");

@@ -15,7 +15,7 @@ struct invocation {
   const std::map<std::string, std::string>& query;
   json::object body;
   unix_ms now;
-  std::string_view graph_usage;
+  const meanings& meant;
 };
 
 std::int64_t required_count(const json::object& body, std::string_view name) {
@@ -42,8 +42,23 @@ std::int64_t limit_of(const user& who, const std::string& name) {
   return found != who.limits.end() && found->second.value_or(-1) >= 0 ? *found->second : std::int64_t{UINT32_MAX};
 }
 
+bool has_project(const user& who, const std::string& project) {
+  return std::ranges::find(who.projects, project) != who.projects.end();
+}
+
+const user& project_owner(const invocation& c, const std::string& project) {
+  if (c.meant.projects != "checked") return existing_user(c, project);
+  for (const auto& [id, who] : c.records.state.users())
+    if (has_project(who, project)) return existing_user(c, id);
+  throw refusal(404, "Project not found");
+}
+
+/// Of a call about a collection.
 json::object vector_quota(const invocation& c, const user& who) {
-  const auto most = limit_of(who, "vector_count"), current = c.records.usage.of(who.id).gauges["vector_count"];
+  const auto most = limit_of(who, "vector_count");
+  const auto current = c.meant.vector_limit == "collection"
+                           ? c.records.usage.of(collection_owner(c).id).collections.at(c.id).vector_count
+                           : c.records.usage.of(who.id).gauges["vector_count"];
   return {{"max_vectors", most}, {"current_vectors", current}, {"can_insert", current < most}};
 }
 
@@ -53,7 +68,8 @@ json::object user_collections(const invocation& c) {
   for (auto& item : list) {
     auto& one = item.as_object();
     one.erase("storage_bytes");
-    one["project_id"] = who.id;
+    const auto& project = c.records.usage.of(who.id).collections.at(required_text(one, "collection_id")).project;
+    one["project_id"] = project.empty() ? who.id : project;
     one["project_name"] = who.name;
   }
   return {{"user_id", who.id},
@@ -70,8 +86,10 @@ json::object register_collection(const invocation& c) {
   fresh.dimension = required_count(c.body, "dimension");
   fresh.created_at = c.now;
   if (fresh.dimension == 0) throw refusal(400, "dimension must be positive");
-  if (std::array<std::uint8_t, 16> project{}; !parse_uuid(required_text(c.body, "project_id"), project))
+  fresh.project = required_text(c.body, "project_id");
+  if (std::array<std::uint8_t, 16> project{}; !parse_uuid(fresh.project, project))
     throw refusal(400, "project_id must be a UUID");
+  if (c.meant.projects == "checked" && !has_project(who, fresh.project)) throw refusal(404, "Project not found");
   auto& usage = c.records.usage.of(who.id);
   for (const auto& [id, known] : usage.collections)
     if (known.name == fresh.name) return {{"collection_id", id}, {"collection_name", known.name}, {"created", false}};
@@ -95,9 +113,13 @@ json::object validation(const invocation& c) {
 
 json::object put_usage(const invocation& c) {
   const auto& who = collection_owner(c);
-  const auto vectors = required_count(c.body, "vector_count"), bytes = required_count(c.body, "storage_bytes");
+  auto vectors = required_count(c.body, "vector_count"), bytes = required_count(c.body, "storage_bytes");
   auto& usage = c.records.usage.of(who.id);
   auto& collection = usage.collections.at(c.id);
+  if (c.meant.vector_usage == "increments") {
+    vectors += collection.vector_count;
+    bytes += collection.storage_bytes;
+  }
   usage.gauges["vector_count"] += vectors - std::exchange(collection.vector_count, vectors);
   usage.gauges["storage_bytes"] += bytes - std::exchange(collection.storage_bytes, bytes);
   ++usage.reports;
@@ -105,11 +127,13 @@ json::object put_usage(const invocation& c) {
 }
 
 json::object quota_check(const invocation& c) {
-  const auto& who = existing_user(c, required_text(c.body, "project_id"));
+  const auto& who = project_owner(c, required_text(c.body, "project_id"));
   const std::string name =
       required_text(c.body, "operation") == "create_collection" ? "collection_count" : "vector_count";
   const auto most = limit_of(who, name);
-  const auto remaining = std::max<std::int64_t>(0, most - c.records.usage.of(who.id).gauges[name]);
+  // The request names no collection.
+  const bool counts = name != "vector_count" || c.meant.vector_limit == "user";
+  const auto remaining = std::max<std::int64_t>(0, most - (counts ? c.records.usage.of(who.id).gauges[name] : 0));
   return {{"allowed", number_or(c.body, "estimated_size", 1) <= remaining}, {"remaining", remaining}, {"limit", most}};
 }
 
@@ -133,7 +157,8 @@ json::object put_graph_usage(const invocation& c) {
                          {"graph_storage_bytes", required_count(c.body, "storage_bytes")},
                          {"credits_used", required_count(c.body, "credits_used")}};
   for (const auto& [name, figure] : figures) {
-    const bool adds = c.graph_usage == "increments" || (c.graph_usage == "mixed" && name != "graph_storage_bytes");
+    const bool adds =
+        c.meant.graph_usage == "increments" || (c.meant.graph_usage == "mixed" && name != "graph_storage_bytes");
     usage.gauges[name] = figure + (adds ? usage.gauges[name] : 0);
   }
   ++usage.reports;
@@ -218,12 +243,12 @@ bool is_operation(std::string_view name) {
   return std::ranges::any_of(sdk_routes, [name](const sdk_route& one) { return one.operation == name; });
 }
 
-answer serve(hub_records& records, const request& call, unix_ms now, std::string_view graph_usage) {
+answer serve(hub_records& records, const request& call, unix_ms now, const meanings& meant) {
   for (const auto& one : sdk_routes)
     if (auto parameters = match_path(one.path, call.path); parameters && one.method == call.method) {
       answer out;
       out.status = one.status;
-      out.body = one.handler({records, (*parameters)["id"], call.query, parse_object(call.body), now, graph_usage});
+      out.body = one.handler({records, (*parameters)["id"], call.query, parse_object(call.body), now, meant});
       return out;
     }
   throw refusal(404, "there is no such path");

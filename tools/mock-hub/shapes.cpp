@@ -90,6 +90,7 @@ user read_user(const json::object& from, unix_ms now) {
   who.limits = default_limits();
   if (const auto* limits = find_object(from, "limits")) read_limits(who.limits, *limits);
   if (const auto* lists = find_object(from, "ip_lists")) who.ip_lists = *lists;
+  who.projects = find_texts(from, "projects").value_or(who.projects);
   return who;
 }
 

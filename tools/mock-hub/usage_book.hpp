@@ -18,6 +18,7 @@ using counters = std::map<std::string, std::int64_t>;
 struct collection_usage {
   std::string name;
   std::int64_t vector_count = 0, storage_bytes = 0, dimension = 0, created_at = 0;
+  std::string project = {};
 };
 
 struct usage_report {

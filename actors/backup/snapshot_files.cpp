@@ -202,8 +202,9 @@ backup_reply<void> snapshot_files::check_quota(const snapshot_upload& given, con
     if (!account) return account.error();
     growth less;
     for (const auto& one : view->collections())
-      if (one.record.config.name == given.name) less = {1, one.points, one.bytes};
-    return check_room(limits.quota, account->value_or(tenant_record{}).now, {1, saved.points, saved.bytes}, less);
+      if (one.record.config.name == given.name) less = {1, one.points, one.bytes, one.points};
+    return check_room(limits.quota, account->value_or(tenant_record{}).now,
+                      {1, saved.points, saved.bytes, saved.points}, less);
   };
   co_return co_await run_blocking(with_.node.rt, std::move(check));
 }

@@ -69,6 +69,7 @@ result<void> check_room(const quota_limits& limits, const usage_mark& now, const
   };
   if (auto ok = check(quota_type::collection_count, limits.collections, now.collections, more.collections, less.collections); !ok) return ok;
   if (auto ok = check(quota_type::vector_count, limits.points, now.points, more.points, less.points); !ok) return ok;
+  if (auto ok = check(quota_type::vector_count, limits.collection_points, less.largest, more.largest, less.largest); !ok) return ok;
   return check(quota_type::storage, limits.bytes, now.bytes, more.bytes, less.bytes);
 }
 

@@ -40,6 +40,7 @@ tenant_limits with_quota(tenant_limits limits, const hub_quota& q) {
   };
   take(q.collections, limits.quota.collections);
   take(q.points, limits.quota.points);
+  take(q.collection_points, limits.quota.collection_points);
   take(q.bytes, limits.quota.bytes);
   take(q.per_month, limits.quota.requests_per_month);
   take(q.nodes, limits.quota.graph.nodes);

@@ -139,6 +139,12 @@ reply<void> check_room_for(context& c, std::vector<const point*> points, reader_
   auto work = c.db.read_disk(c.scope, [limits, now = account->now, sizes = std::move(sizes), into]() -> result<void> {
     growth more{.points = sizes.size()}, less;
     for (const auto& [id, bytes] : sizes) more.bytes += bytes;
+    if (limits.collection_points && into) {
+      const auto summary = into->summary();
+      if (!summary) return summary.error();
+      less.largest = summary->counters.points;
+    }
+    more.largest = less.largest + more.points;
     if (auto fits = check_room(limits, now, more, less); fits || !into) return fits;
     std::vector<std::string> ids;
     for (const auto& [id, bytes] : sizes) ids.push_back(id);
@@ -147,6 +153,7 @@ reply<void> check_room_for(context& c, std::vector<const point*> points, reader_
       less.bytes += there ? logical_bytes(there->data) : 0;
       return true;
     });
+    more.largest -= less.points;
     return read ? check_room(limits, now, more, less) : read;
   });
   co_return co_await std::move(work);

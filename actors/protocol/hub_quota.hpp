@@ -13,6 +13,7 @@ struct said_limit {
 struct hub_quota {
   said_limit collections, points, bytes, per_minute, per_hour, per_day, per_month;
   said_limit nodes, relationships, graph_bytes;
+  said_limit collection_points;
   std::int64_t said_ms = 0;     ///< 0: it was not asked
   std::int64_t expires_ms = 0;  ///< of its lease; 0: it gave none
   std::int64_t refresh_ms = 0;  ///< when HiveHub is due to be asked again

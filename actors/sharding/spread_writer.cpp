@@ -54,7 +54,13 @@ shard_terms terms_of(const collection_record& record, const spread_state::shard&
 holding limited(holding all, const quota_limits& limits) { return {limits.points ? all.points : 0, limits.bytes ? all.bytes : 0}; }
 
 /// The limits have come down since.
-bool promises_too_much(const tenant_record& account, const quota_limits& limits) {
+bool promises_too_much(const tenant_record& account, const spread_state& state, const quota_limits& limits) {
+  holding held, leased;
+  for (const auto& shard : state.shards) {
+    held = held + shard.told.held();
+    leased = leased + shard.leased();
+  }
+  if (limits.collection_points && leased.points > 0 && held.points + leased.points > *limits.collection_points) return true;
   const auto& [points, bytes] = account.leased;
   return (limits.points && points > 0 && account.now.points + points > *limits.points) || (limits.bytes && bytes > 0 && account.now.bytes + bytes > *limits.bytes);
 }
@@ -293,7 +299,7 @@ spread_writer::reply<void> spread_writer::send(call_context& scope, const collec
         grant.lines.push_back({one.what.shard, guessing ? shard_account{} : (*one.answer)->account, wants});
     }
     if (!guessing && grant.lines.empty()) co_return result<void>();
-    const bool too_much = promises_too_much(home.account, limits), grants = !grant.lines.empty();
+    const bool too_much = promises_too_much(home.account, home.state, limits), grants = !grant.lines.empty();
     if (too_much)
       if (const auto recalled = co_await recall(to.owner, until_us); !recalled) co_return recalled;
     if (grants) {

@@ -67,6 +67,7 @@ quota_sections quota_sections_of(const tenant_limits& limits, const tenant_recor
   storage.member("usage_percent", usage_percent(now.bytes, quota.bytes));
   storage.member("can_allocate", !quota.no_growth && has_room(quota.bytes, now.bytes)).end_object();
   write_limit(vectors.begin_object(), quota.points, now.points);
+  if (quota.collection_points) vectors.member("limit_per_collection", *quota.collection_points);
   vectors.member("can_insert", !quota.no_growth && has_room(quota.points, now.points)).end_object();
   write_limit(collections.begin_object(), quota.collections, now.collections);
   collections.member("can_create", !quota.no_growth && has_room(quota.collections, now.collections)).end_object();

@@ -31,6 +31,8 @@ result<write_outcome> state_machine::runner::run() {
     if (auto counted = count_for_shard(); !counted) return counted.error();
   if (out_.code == ec::ok && about_graph())
     if (auto counted = count_graph(); !counted) return counted.error();
+  if (out_.code == ec::ok && out_.inserted > 0)
+    if (auto checked = check_collection_limit(); !checked) return checked.error();
   if (out_.code == ec::ok) settle(out_.collection || tenant_->now.total.collections_deleted != dropped);
   if (out_.code == ec::ok)
     if (auto kept = keep_changes(); !kept) return kept.error();
@@ -63,6 +65,9 @@ result<void> state_machine::runner::run_parts() {
     if (!collection_ && !entry_.parts.empty() && std::ranges::any_of(entry_.parts.front().ops, holds_one_of<commit_graph_op>))
       return refuse(ec::not_ready, failure_reason::stale_graph_commit);
     if (!collection_) return refuse(ec::collection_not_found);
+    const auto held = limited_points();
+    if (!held) return held.error();
+    points_before_ = *held;
   }
   for (const auto& part : entry_.parts) {
     shard_ = part.shard;

@@ -199,8 +199,21 @@ void state_machine::runner::settle_shards(const spread_step& step, spread_state&
   tenant_->leased = others + leased_by(state);
   const holding held{tenant_->now.points + out_.inserted - out_.deleted, tenant_->now.bytes + out_.bytes_added - out_.bytes_freed};
   if (!may_grow(held, wanted, missing)) return;
+  std::uint64_t points_ahead = limits::seal_rows * 2;
+  if (const auto& most = entry_.limits.collection_points) {
+    std::uint64_t own = 0;
+    for (const auto& shard : state.shards) own += shard.told.held().points;
+    const auto promised = own + leased_by(state).points + missing.points;
+    const bool exceeds = wanted.points > 0 && own + wanted.points > *most;
+    if (exceeds || (missing.points > 0 && promised > *most)) {
+      refuse_growth(quota_type::vector_count, *most, own, wanted.points, wanted.bytes);
+      out_.quota->leased = !exceeds;
+      return;
+    }
+    points_ahead = share_of(most, promised, state.shards.size(), points_ahead);
+  }
   const auto taken = held + tenant_->leased + missing;
-  const holding ahead{share_of(entry_.limits.points, taken.points, state.shards.size(), limits::seal_rows * 2),
+  const holding ahead{share_of(entry_.limits.points, taken.points, state.shards.size(), points_ahead),
                       share_of(entry_.limits.bytes, taken.bytes, state.shards.size(), std::uint64_t{64} << 20)};
   for (const auto& line : step.lines) {
     auto& shard = state.shards[line.shard.value];

@@ -36,6 +36,27 @@ bool state_machine::runner::may_grow(holding held, holding more, holding unlease
   return out_.code == ec::ok;
 }
 
+result<std::uint64_t> state_machine::runner::limited_points() const {
+  std::uint64_t points = 0;
+  if (!entry_.limits.collection_points || !collection_ || about_graph()) return points;
+  for (std::uint32_t s = 0; s < collection_->config.shard_count; ++s) {
+    const auto counters = tx_.counters(*collection_, shard_id(s));
+    if (!counters) return counters.error();
+    points += counters->points;
+  }
+  return points;
+}
+
+result<void> state_machine::runner::check_collection_limit() {
+  const auto points = limited_points();
+  if (!points) return points.error();
+  // What was built aside is measured against the collection that it replaces.
+  const auto before = took_place_ ? out_.deleted : points_before_;
+  if (const auto& most = entry_.limits.collection_points; most && *points > *most && *points > before)
+    refuse_growth(quota_type::vector_count, *most, before, *points - before, out_.bytes_added);
+  return {};
+}
+
 void state_machine::runner::settle(bool catalog) {
   auto& account = tenant_->now;
   const auto& limits = entry_.limits;

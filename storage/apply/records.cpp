@@ -177,7 +177,7 @@ result<shard_counters> decode_counters(std::string_view bytes) {
 }
 
 namespace {
-constexpr std::uint8_t tenant_version = 11;
+constexpr std::uint8_t tenant_version = 12, tenant_version_with_objects = 11;
 constexpr std::uint8_t expiring_tenant_version = 4;  // says no more than that by its number
 constexpr std::uint8_t tenant_version_with_backups = 5, tenant_version_with_annexes = 6, tenant_version_with_models = 7;
 constexpr std::uint8_t tenant_version_with_graph = 8, tenant_version_with_work = 9, tenant_prefix_with_objects = 10;
@@ -214,7 +214,7 @@ void tenant_fields(auto io, auto& record, std::uint8_t in_version) {
   if (in_version < tenant_version_with_graph) return;
   io.fixed(record.graph_stamp);
   io.nested(record.limits.graph, encode_graph_limits, decode_graph_limits);
-  if (in_version == tenant_version) io.nested(record.objects, write_objects, read_objects);
+  if (in_version >= tenant_version_with_objects) io.nested(record.objects, write_objects, read_objects);
 }
 }  // namespace
 
@@ -249,7 +249,7 @@ result<decoded_tenant> decode_tenant(std::string_view bytes) {
   byte_reader r(bytes);
   auto found = r.fixed<std::uint8_t>();
   tenant_record record;
-  record.in_current_format = found == tenant_version;
+  record.in_current_format = found == tenant_version || found == tenant_version_with_objects;
   if (found == tenant_prefix_with_objects) {
     record.objects = read_objects(r);
     found = r.fixed<std::uint8_t>();

@@ -88,6 +88,10 @@ class state_machine::runner {
   void settle(bool catalog);
   /// False: refused. `unleased`: what no lease covers of `more`.
   bool may_grow(holding held, holding more, holding unleased);
+  /// The points of the entry's collection; 0 if no limit is about them.
+  result<std::uint64_t> limited_points() const;
+  /// Refuses what grows beyond the limit of each collection.
+  result<void> check_collection_limit();
   result<void> begin_report_here();
   // apply_spread.cpp, at home:
   result<void> begin_spreading(const spread_step& step);
@@ -186,6 +190,7 @@ class state_machine::runner {
   shard_id shard_;                                       ///< the part's that runs
   tenant_record* tenant_ = nullptr;                      ///< the owner's
   write_outcome out_;
+  std::uint64_t points_before_ = 0;  ///< `limited_points` before the first operation
   std::set<std::string_view> copied_;  ///< ids, in `entry_`, that its copies have written
   kept_history past_;  ///< the owner's
   result<void> kept_;      ///< whether what was could be read

@@ -48,7 +48,7 @@ std::uint8_t encode_entry_prefix(byte_writer& out, const log_entry& entry) {
 
 std::optional<std::uint8_t> decode_entry_prefix(byte_reader& in, log_entry& entry, std::uint8_t version) {
   if (version < entry_version_with_retention) return version;
-  if (version == entry_version) {
+  if (version >= entry_version_unprefixed) {
     get_embedded(in, entry);
     entry.retention = get_retention(in);
     entry.in_current_format = true;

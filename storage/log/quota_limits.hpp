@@ -21,6 +21,7 @@ struct quota_limits {
   std::int64_t expires_ms = 0;                      ///< how long its word holds; 0: it did not say
   bool no_growth = false;                           ///< its word is too old to grow on
   graph_limits graph = {};
+  std::optional<std::uint64_t> collection_points = {};  ///< in each collection; only beside `points`
   bool operator==(const quota_limits&) const = default;
 };
 

@@ -45,7 +45,7 @@ TEST_CASE("record versions: only an entry from after finalization makes a record
       // Its proposer has not heard of the finalization yet.
       {log_index(3), encoded_before_finalization(set_ttl)},
       {log_index(4), encode_entry(entry(owner(1), collection_id(1), set_ttl_op{90}))}};
-  const std::vector<std::pair<int, int>> expected{{3, 2}, {11, 2}, {4, 3}, {11, 7}};
+  const std::vector<std::pair<int, int>> expected{{3, 2}, {12, 2}, {4, 3}, {12, 7}};
   for (const bool apart : {false, true}) {
     machine_world singly(apart);
     std::vector<committed_entry> so_far;
@@ -60,12 +60,12 @@ TEST_CASE("record versions: only an entry from after finalization makes a record
   }
 }
 
-TEST_CASE("record versions: an entry is version 11, or before finalization 10 with its prefixes") {
+TEST_CASE("record versions: an entry is version 12, or before finalization 10 with its prefixes") {
   auto e = entry(owner(1), collection_id(7), set_ttl_op{60});
   const auto check = [&e](int version) {
     const auto old = encoded_before_finalization(e);
     CHECK(old.front() == version);
-    CHECK(encode_entry(e).front() == 11);
+    CHECK(encode_entry(e).front() == 12);
     CHECK(encode_entry(decode_entry(old).value()) == encode_entry(e));
   };
   check(10);
@@ -73,12 +73,16 @@ TEST_CASE("record versions: an entry is version 11, or before finalization 10 wi
   check(8);
   e.embedded = {7, 0, 300};
   check(9);
-  CHECK(encode_entry(e) == golden_record("log_entry_v11.bin"));
+  CHECK(encode_entry(e) == encode_entry(decode_entry(golden_record("log_entry_v11.bin")).value()));
+  CHECK(decode_entry(golden_record("log_entry_v11.bin")).value().in_current_format);
+  e.limits.collection_points = 300;
+  CHECK(encode_entry(e) == golden_record("log_entry_v12.bin"));
+  CHECK(decode_entry(golden_record("log_entry_v12.bin")).value().limits == e.limits);
   CHECK(encoded_before_finalization(decode_entry(golden_record("log_entry_v10.bin")).value()) ==
         golden_record("log_entry_v10.bin"));
 }
 
-TEST_CASE("record versions: tenant 11 and collection 7 hold all that the older versions do") {
+TEST_CASE("record versions: tenant 12 and collection 7 hold all that the older versions do") {
   const auto check = [](const std::string& name, auto record, auto encode, auto decode) {
     const auto bytes = golden_record(name);
     const auto old = encode(record);
@@ -92,7 +96,12 @@ TEST_CASE("record versions: tenant 11 and collection 7 hold all that the older v
   };
   auto tenant = decode_tenant(golden_record("tenant_v8.bin")).value().record;
   tenant.objects = decode_tenant(golden_record("offload_tenant_v10.bin")).value().record.objects;
-  check("tenant_v11.bin", tenant, encode_tenant, [](std::string_view bytes) -> result<tenant_record> {
+  auto of_version_11 = decode_tenant(golden_record("tenant_v11.bin")).value().record;
+  CHECK(of_version_11.in_current_format);
+  of_version_11.in_current_format = false;
+  CHECK(encode_tenant(of_version_11) == encode_tenant(tenant));
+  tenant.limits.collection_points = 300;
+  check("tenant_v12.bin", tenant, encode_tenant, [](std::string_view bytes) -> result<tenant_record> {
     const auto found = decode_tenant(bytes);
     if (!found) return found.error();
     return found->record;

@@ -16,10 +16,11 @@ boost::asio::awaitable<result<void>> node_records::write(std::vector<operation> 
   co_return result<void>();
 }
 
-result<std::vector<record_change>> node_records::read(const kv_store& kv, std::string_view space) {
+result<std::vector<record_change>> node_records::read(const kv_store& kv, std::string_view space, std::string_view key_prefix) {
   std::vector<record_change> list;
   result<void> bad;
-  const auto [begin, end] = tenant_keyspace::node_record_range(space);
+  auto [begin, end] = tenant_keyspace::node_record_range(space);
+  if (!key_prefix.empty()) end = begin.append(key_prefix) + '\xff';
   const auto scanned = kv.scan(kv_family::meta, begin, end, [&](std::string_view key, std::string_view bytes) {
     auto record = decode_node_record(bytes);
     if (!record) {

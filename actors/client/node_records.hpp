@@ -26,7 +26,8 @@ class node_records {
   void when_written(spread tell) { spread_ = std::move(tell); }
   /// Every record of a space.
   result<std::vector<record_change>> read(std::string_view space) const { return read(kv_, space); }
-  static result<std::vector<record_change>> read(const kv_store& kv, std::string_view space);
+  static result<std::vector<record_change>> read(const kv_store& kv, std::string_view space, std::string_view key_prefix = {});
+  result<std::vector<record_change>> read_prefix(std::string_view space, std::string_view key_prefix) const { return read(kv_, space, key_prefix); }
   result<bool> has(std::string_view space, std::string_view key) const;
   /// Spaces that begin so and have a record.
   result<std::set<std::string>> spaces(std::string_view begin) const;

@@ -5,8 +5,10 @@
 #include <set>
 
 #include "actors/cluster_backup/cluster_keeper.hpp"
+#include "actors/metering/hub_accounts.hpp"
 #include "actors/runtime/jobs.hpp"
 #include "actors/tenancy/tenant_standing.hpp"
+#include "storage/format_gate.hpp"
 #include "storage/json/record_reader.hpp"
 #include "storage/log/operation.hpp"
 
@@ -184,6 +186,7 @@ cluster_keeper::reply<void> cluster_keeper::forget_marks(const running& mine) {
   const result<void> good;
   job.end_with(good, false, with_.node.time.unix_ms());
   entry.emplace_back(put_cluster_job(job));
+  if (format_gate::allows(format_gate::release_0_4)) entry.emplace_back(restore_record({mine.manifest.created_ms, job.ended_ms}));
   entry.emplace_back(erase_record_op{std::string(cluster_backups_space), std::string(restoring_key)});
   co_return co_await with_.records.write(std::move(entry), false);
 }

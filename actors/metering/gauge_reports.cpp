@@ -33,8 +33,13 @@ result<void> gauge_reports::open() {
 boost::asio::awaitable<void> gauge_reports::go_on(std::int64_t until_us, const task_group& tasks) {
   const hub_settings& hub = with_.config;
   const auto now_ms = with_.time.unix_ms(), hour_ms = 1000 * hub.usage_gauge_interval_seconds;
+  const auto restore = co_await with_.at_hub.last_restore();
+  if (!restore) co_return;
+  restored_ms_ = restore->restored_ms;
+  // HiveHub still has the figures from before a restore, so that begins a pass of its own.
+  const auto hour = std::max(now_ms - now_ms % hour_ms, restored_ms_);
   // A round that took longer than an hour ends first: else those at its end would never be told.
-  if (const auto hour = now_ms - now_ms % hour_ms; (place_.done || place_.retrying) && hour > place_.hour_ms) {
+  if (hour > place_.hour_ms && (place_.done || place_.retrying || restored_ms_ > place_.hour_ms)) {
     place_ = {hour, std::nullopt, false};
     failed_.clear();
   } else if (place_.done && !failed_.empty()) {
@@ -85,7 +90,7 @@ hub_api::reply<void> gauge_reports::tell(const tenant_roll::idle& one) {
   if (*as_totals) co_return co_await report_idle_totals(with_, one);
   const auto gone = with_.erased(one.tenant);
   if (gone == erasure::going_on || (gone == erasure::done && one.at.collections == 0)) co_return result<void>();
-  auto report = make_gauge_report(with_.identity, one.tenant, one.at, one.held, place_.hour_ms);
+  auto report = make_gauge_report(with_.identity.after_restore(restored_ms_), one.tenant, one.at, one.held, place_.hour_ms);
   co_return co_await with_.hub.report_usage(one.tenant, std::move(report.body), std::move(report.idempotency_key));
 }
 

@@ -38,6 +38,7 @@ class gauge_reports {
   const reporting_services& with_;
   node_records& records_;
   place place_;
+  std::int64_t restored_ms_ = 0;
   std::set<tenant_id> failed_, failed_before_;  ///< in this pass, and in the one before
 };
 

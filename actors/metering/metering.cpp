@@ -7,12 +7,14 @@ metering::metering(const parts& with)
       ledgers({with.node.rt, with.node.time, with.book.groups(), limits, with.node.accounts, with.roll, meter,
                with.move_epoch}),
       writer(with.node.rt, with.book, meter, ledgers, with.node.accounts, with.config.tenancy.idle_hibernate_seconds),
+      at_hub(with.node.rt, with.book, with.records, with.node.time),
       with_(with),
       recount_(with.node.rt, with.node.kv, with.node.time, with.metrics) {}
 
 void metering::connect(hub_api& hub, const ledger_identity& identity, const erasure_of& erased) {
   auto& rt = with_.node.rt;
   const auto& config = with_.config.hub;
+  hub.remember_in(at_hub);
   limits.connect(hub);
   if (!config.check_quota_path.empty()) adviser = std::make_unique<growth_adviser>(hub);
   if (!config.ship_logs_path.empty())
@@ -22,8 +24,8 @@ void metering::connect(hub_api& hub, const ledger_identity& identity, const eras
   unacked = std::make_unique<unacked_usage>(with_.node.time, overdue_ms, with_.config.metrics.tenant_labels != "none",
                                             with_.metrics);
   rounds_.emplace(
-      reporting_services{rt, hub, with_.book, with_.roll, with_.node.time, config, identity, erased, *unacked}, writer,
-      with_.records);
+      reporting_services{rt, hub, with_.book, with_.roll, with_.node.time, config, identity, erased, *unacked, at_hub},
+      writer, with_.records);
 }
 
 result<void> metering::start() {

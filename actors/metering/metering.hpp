@@ -1,6 +1,7 @@
 #pragma once
 // A node's limits, admission, usage and reports. Built, started and stopped on the main thread.
 #include "actors/metering/growth_adviser.hpp"
+#include "actors/metering/hub_accounts.hpp"
 #include "actors/metering/operation_log.hpp"
 #include "actors/metering/usage_recount.hpp"
 #include "actors/metering/usage_rounds.hpp"
@@ -31,6 +32,7 @@ class metering {
   usage_meter meter;
   quota_ledgers ledgers;
   usage_writer writer;
+  hub_accounts at_hub;
   std::unique_ptr<growth_adviser> adviser;    ///< null without hub.use_check_quota
   std::unique_ptr<operation_log> operations;  ///< null without hub.logs.enabled
   std::unique_ptr<unacked_usage> unacked;     ///< null without HiveHub

@@ -1,6 +1,9 @@
 #include "actors/metering/totals_report.hpp"
 
 #include <algorithm>
+#include <utility>
+
+#include "storage/format_gate.hpp"
 
 namespace waggle {
 namespace {
@@ -27,6 +30,30 @@ hub_api::reply<hub_api::dimension_map> dimensions_of_idle(tenant_roll& roll, con
   co_return dimensions;
 }
 
+/// Sends `totals` under the records that are this database's.
+hub_api::reply<void> report_with_claims(const reporting_services& with, hub_totals totals,
+                                        hub_api::totals_source source, bool was_reported) {
+  const auto user = totals.user;
+  auto state = co_await with.at_hub.state_of(user);
+  if (!state) co_return state.error();
+  const auto lost = co_await with.at_hub.last_restore();
+  if (!lost) co_return lost.error();
+  const auto requested = state->requested;
+  // Release 0.3.0 wrote all of a user's records, and kept no claims.
+  const bool inherits =
+      !format_gate::allows(format_gate::release_0_4) || (was_reported && !state->claims && lost->restored_ms == 0);
+  // Long enough for one more report of an idle tenant.
+  const auto repair_ms = 2000 * std::max<std::int64_t>(with.config.usage_gauge_interval_seconds,
+                                                       with.config.usage_report_interval_seconds);
+  totals.claims = state->claims.value_or(record_claims());
+  totals.rules = {inherits || requested.has_value(), *lost, with.time.unix_ms(), repair_ms};
+  if (requested && requested->graph && !totals.graph) totals.graph.emplace();
+  source.keep_claims = [&](const record_claims& claims) { return with.at_hub.keep_claims(user, *state, claims); };
+  const auto reported = co_await with.hub.report_totals(totals, source);
+  if (!reported || !requested) co_return reported;
+  co_return co_await with.at_hub.end_reconciliation(user, *requested);
+}
+
 }  // namespace
 
 hub_api::reply<void> report_changed_totals(const reporting_services& with, tenant_id tenant,
@@ -36,11 +63,11 @@ hub_api::reply<void> report_changed_totals(const reporting_services& with, tenan
   if (!*newest) co_return failure(ec::conflict);
   const bool had_graph =
       has_written_graph(account) || account.reported.graph.bytes > 0 || account.reporting->graph.bytes > 0;
-  const auto totals = totals_at(tenant, (*newest)->mark, (*newest)->held, had_graph);
+  auto totals = totals_at(tenant, (*newest)->mark, (*newest)->held, had_graph);
   hub_api::totals_source source;
   source.dimensions = [&] { return with.roll.dimensions(tenant); };
   source.is_current = [&] { return with.book.groups().leads(tenant) && with.erased(tenant) != erasure::going_on; };
-  co_return co_await with.hub.report_totals(totals, source);
+  co_return co_await report_with_claims(with, std::move(totals), std::move(source), account.reported.position > 0);
 }
 
 hub_api::reply<void> report_idle_totals(const reporting_services& with, const tenant_roll::idle& idle) {
@@ -49,11 +76,11 @@ hub_api::reply<void> report_idle_totals(const reporting_services& with, const te
   const bool long_empty = !idle.at.has_data() && with.time.unix_ms() - idle.at.time_ms > repeat_erased_ms;
   if (erased == erasure::going_on || (erased == erasure::done && long_empty)) co_return result<void>();
   const auto account = co_await with.roll.account(idle.tenant);
-  const auto totals = totals_at(idle.tenant, idle.at, idle.held, account && *account && has_written_graph(**account));
+  auto totals = totals_at(idle.tenant, idle.at, idle.held, account && *account && has_written_graph(**account));
   hub_api::totals_source source;
   source.dimensions = [&] { return dimensions_of_idle(with.roll, idle); };
   source.is_current = [&] { return with.erased(idle.tenant) == erased; };
-  co_return co_await with.hub.report_totals(totals, source);
+  co_return co_await report_with_claims(with, std::move(totals), std::move(source), true);
 }
 
 }  // namespace waggle

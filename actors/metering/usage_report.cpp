@@ -7,11 +7,10 @@
 
 namespace waggle {
 namespace {
-constexpr int ledger_epoch = 1;  ///< a tenant that was erased and comes back begins another one
 
 /// The stretch of the ledger that the report covers, as a name: the same for every try.
 std::string stretch_of(const ledger_identity& ledger, const tenant_id& tenant, const usage_mark& from, const usage_mark& to) {
-  return ledger.cluster_id + "/" + to_string(tenant) + "/" + std::to_string(ledger_epoch) + "/" +
+  return ledger.cluster_id + "/" + to_string(tenant) + "/" + std::to_string(ledger.epoch) + "/" +
          std::to_string(from.position) + "-" + std::to_string(to.position);
 }
 
@@ -50,11 +49,12 @@ usage_report report_of(const ledger_identity& ledger, const tenant_id& tenant, c
   w.begin_object().member("idempotency_key", out.idempotency_key).member("service", ledger.service);
   w.member("node_id", ledger.node_id_is_stable ? ledger.node_id : ledger.cluster_id);
   w.member("cluster_id", ledger.cluster_id).member("tenant_id", who);
-  w.member("user_id", who).member("ledger_epoch", ledger_epoch).member("from", from.position).member("to", to.position);
+  w.member("user_id", who).member("ledger_epoch", ledger.epoch).member("from", from.position).member("to", to.position);
   w.member("period_start", time(from.time_ms)).member("period_end", time(end_ms)).member("timestamp", time(end_ms));
   w.member("is_test", false).member("vector_count", to.points).member("storage_bytes", to.bytes);
   w.member("collection_count", to.collections);
-  if (from.graph.bytes > 0 || to.graph.bytes > 0) {
+  // After a restore, HiveHub may have the figures of a graph that the backup lacks.
+  if (from.graph.bytes > 0 || to.graph.bytes > 0 || ledger.epoch > 1) {
     w.key("graph").begin_object().member("node_count", to.graph.nodes).member("relationship_count", to.graph.relationships);
     w.member("storage_bytes", to.graph.bytes).end_object();
   }

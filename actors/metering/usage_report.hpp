@@ -14,6 +14,15 @@ struct ledger_identity {
   std::string service;
   /// False if a report may be resent under another `node_id`. It then names the cluster, so that its bytes stay the same.
   bool node_id_is_stable = true;
+  std::int64_t epoch = 1;
+
+  /// A cluster restore begins the positions anew, in a higher epoch. No backup knows the epochs that came after it, so
+  /// this is the time in seconds. `restored_ms`: 0 if there was none.
+  ledger_identity after_restore(std::int64_t restored_ms) const {
+    auto restored = *this;
+    if (restored_ms > 0) restored.epoch = restored_ms / 1000;
+    return restored;
+  }
 };
 struct usage_report {
   std::string idempotency_key;

@@ -21,8 +21,10 @@ hub_api::reply<void> send_report(const reporting_services& with, tenant_id tenan
   if (*as_totals) co_return co_await report_changed_totals(with, tenant, account);
   const auto held = co_await with.roll.reported(tenant, account.reporting->position);
   if (!held) co_return held.error();
+  const auto restore = co_await with.at_hub.last_restore();
+  if (!restore) co_return restore.error();
   if (!with.book.groups().leads(tenant)) co_return failure(ec::conflict);
-  auto report = *make_report(with.identity, tenant, account, *held);
+  auto report = *make_report(with.identity.after_restore(restore->restored_ms), tenant, account, *held);
   co_return co_await with.hub.report_usage(tenant, std::move(report.body), std::move(report.idempotency_key));
 }
 

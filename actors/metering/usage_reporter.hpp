@@ -6,6 +6,7 @@
 //   counted ─▶ frozen, from the store ─▶ begin_report ─▶ POST, until 2xx or 409 ─▶ end_report (the cursor moves)
 #include "actors/client/ledger.hpp"
 #include "actors/client/tenant_roll.hpp"
+#include "actors/metering/hub_accounts.hpp"
 #include "actors/metering/unacked_usage.hpp"
 #include "actors/metering/usage_report.hpp"
 #include "actors/protocol/hub_api.hpp"
@@ -33,6 +34,7 @@ struct reporting_services {
   ledger_identity identity;
   erasure_of erased;
   unacked_usage& unacked;
+  hub_accounts& at_hub;
   async_semaphore lanes{reports_in_flight_max};
 };
 

@@ -14,6 +14,8 @@
 
 namespace waggle {
 
+class hub_memory;
+
 class hub_api {
  public:
   template <class T>
@@ -38,10 +40,13 @@ class hub_api {
   struct totals_source {
     std::function<reply<dimension_map>()> dimensions;  ///< by name; asked only if a collection has to be registered
     std::function<bool()> is_current;                  ///< false ends the report: newer totals may be on their way
+    std::function<reply<void>(const record_claims&)> keep_claims;  ///< durable when it succeeds
   };
   /// Replaces `report_usage` under hub.protocol: sdk. Makes HiveHub's figures equal these, whatever they were.
   virtual reply<void> report_totals(const hub_totals& totals, const totals_source& source) = 0;
   virtual reply<void> ship_logs(std::string body) = 0;
+  /// Before the first call about quotas or usage.
+  virtual void remember_in(hub_memory& memory) = 0;
 
   /// Cache invalidation for HiveHub's events. A key is named by its id, or by the SHA-256 of its text in hex.
   virtual void forget_key(std::string_view key_id, std::string_view sha256_hex) = 0;

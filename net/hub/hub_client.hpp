@@ -60,6 +60,9 @@ class hub_client final : public hub_api {
   reply<void> report_usage(tenant_id user, std::string body, std::string idempotency_key) override;
   reply<void> report_totals(const hub_totals& totals, const totals_source& source) override;
   reply<void> ship_logs(std::string body) override;
+  void remember_in(hub_memory& memory) override { sdk_.remember_in(memory); }
+  /// The gateway has named a project of the user.
+  void note_project(const tenant_id& user, const hub_uuid& project) { sdk_.note_project(user, project); }
   std::uint64_t quota_version() const override { return quota_version_; }
   void forget_key(std::string_view key_id, std::string_view sha256_hex) override;
   void forget_keys_of(const tenant_id& user) override;

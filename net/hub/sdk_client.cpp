@@ -1,6 +1,7 @@
 #include "net/hub/sdk_client.hpp"
 
 #include "net/hub/hub_wire.hpp"
+#include "net/hub/sdk_vector_limit.hpp"
 
 namespace waggle::hub_sdk {
 namespace {
@@ -59,23 +60,64 @@ client::reply<bool> client::user_exists(tenant_id user, const std::string& trace
   co_return listed.error().code == ec::forbidden ? failure(ec::hub_unavailable) : listed.error();
 }
 
-client::reply<said_limit> client::vector_limit(tenant_id user, const collection_list& listed,
-                                               const std::string& trace) {
+client::reply<client::quota_verdict> client::ask_quota(hub_line& line, tenant_id user, std::string_view operation,
+                                                       std::uint64_t size, hub_call how) {
+  quota_verdict verdict;
+  const bool project_first = quota_needs_project_;
+  for (int turn = 0; turn < 2; ++turn) {
+    const bool by_project = project_first == (turn == 0);
+    // Vectorizer sends the user's ID for the project.
+    result<std::vector<uuid>> ids = std::vector<uuid>(1, user.bytes);
+    if (by_project) ids = co_await memory_->projects(user);
+    if (!ids) co_return ids.error();
+    for (const auto& id : *ids) {
+      auto sending = send(line, check_quota(id, operation, size), into(verdict.opinion, read_opinion), how);
+      const auto status = co_await std::move(sending);
+      if (!status) co_return status.error();
+      verdict.status = *status;
+      if (may_reject_project(*status)) continue;
+      quota_needs_project_ = by_project;
+      co_return verdict;
+    }
+  }
+  co_return verdict;
+}
+
+boost::asio::awaitable<void> client::observe_scope(tenant_id user, const collection_list& listed, std::uint64_t current,
+                                                   const std::string& trace) {
+  const auto shown = scope_shown(listed, current);
+  if (shown == limit_scope::unknown) co_return;
+  if (const auto known = co_await memory_->meanings(); known.vector_limit == shown) co_return;
+  // A report between the list and the validation can make either look like the other.
+  auto listing = list(via_.quota, user, trace);
+  const auto again = co_await std::move(listing);
+  if (again && again->collections == listed.collections) memory_->learn(shown);
+}
+
+client::reply<std::optional<vector_allowance>> client::allowance(tenant_id user, const collection_list& listed,
+                                                                 const std::string& trace) {
+  std::optional<vector_allowance> allowed;
   if (!listed.collections.empty()) {
-    said_limit limit;
-    auto validating = send(via_.quota, validate_collection(listed.collections.front().id, user),
-                           into(limit, read_vector_limit, user), traced(trace));
+    const auto& record = telling_record(listed);
+    if (record.project != user.bytes) {
+      const auto projects = co_await memory_->projects(user);
+      if (projects && projects->empty()) memory_->note_project(user, record.project);
+    }
+    auto validating =
+        send(via_.quota, validate_collection(record.id, user), into(allowed, read_allowance, user), traced(trace));
     const auto status = co_await std::move(validating);
-    if (status && limit.said) co_return limit;
+    if (status && allowed) {
+      co_await observe_scope(user, listed, allowed->current, trace);
+      co_return allowed;
+    }
   }
   // Without an answer about a collection, only the quota check reveals the limit.
-  std::optional<growth_opinion> opinion;
-  auto checking =
-      send(via_.quota, check_quota(user, "insert", 0), into(opinion, read_opinion), traced(trace, to_string(user)));
-  const auto status = co_await std::move(checking);
-  if (!status) co_return status.error();
-  if (*status == status_over_quota) co_return unavailable(*status);
-  co_return opinion && opinion->limit ? said_limit{true, opinion->limit} : said_limit{};
+  auto checking = ask_quota(via_.quota, user, "insert", 0, traced(trace, to_string(user)));
+  const auto verdict = co_await std::move(checking);
+  if (!verdict) co_return verdict.error();
+  if (verdict->status == status_over_quota) co_return unavailable(verdict->status);
+  if (verdict->opinion && verdict->opinion->limit) allowed = vector_allowance{*verdict->opinion->limit};
+  co_return allowed;
 }
 
 client::reply<std::optional<hub_quota>> client::vector_quota(tenant_id user, const std::optional<hub_quota>& last,
@@ -84,12 +126,14 @@ client::reply<std::optional<hub_quota>> client::vector_quota(tenant_id user, con
   const auto listed = co_await std::move(listing);
   if (!listed && listed.error().code == ec::tenant_not_found) co_return std::optional<hub_quota>();
   if (!listed) co_return listed.error();
-  const auto vectors = co_await vector_limit(user, *listed, trace);
+  const auto allowed = co_await allowance(user, *listed, trace);
   // A default must not replace the limit that an earlier process has stored.
-  if (!vectors && !last) co_return vectors.error();
+  if (!allowed && !last) co_return allowed.error();
+  const auto meanings = co_await memory_->meanings();
   auto limits = last.value_or(hub_quota{});
   limits.collections = {true, listed->limit};
-  if (vectors) limits.points = *vectors;
+  if (allowed) limits.points = limits.collection_points = {};
+  if (allowed && *allowed) set_vector_limits(limits, **allowed, *listed, meanings.vector_limit);
   co_return std::optional(limits);
 }
 
@@ -111,14 +155,12 @@ boost::asio::awaitable<void> client::add_graph_quota(tenant_id user, hub_quota& 
 
 client::reply<std::optional<growth_opinion>> client::may_grow(tenant_id user, std::string_view operation,
                                                               std::uint64_t size, const std::string& trace) {
-  std::optional<growth_opinion> opinion;
   auto how = traced(trace, to_string(user));
   how.inline_only = true;
-  auto sending = send(via_.check, check_quota(user, operation, size), into(opinion, read_opinion), std::move(how));
-  const auto status = co_await std::move(sending);
-  if (!status) co_return status.error();
-  if (*status == status_over_quota) opinion.emplace().allowed = false;
-  co_return opinion;
+  auto verdict = co_await ask_quota(via_.check, user, operation, size, std::move(how));
+  if (!verdict) co_return verdict.error();
+  if (verdict->status == status_over_quota) verdict->opinion.emplace().allowed = false;
+  co_return verdict->opinion;
 }
 
 }  // namespace waggle::hub_sdk

@@ -2,8 +2,10 @@
 // The call sequences of hub.protocol: sdk. A call that fails spoils no other. `hub_client` owns it and caches its
 // results. Any thread.
 #include "actors/protocol/hub_api.hpp"
+#include "actors/protocol/hub_memory.hpp"
 #include "net/hub/hub_line.hpp"
 #include "net/hub/sdk_graph_usage.hpp"
+#include "net/hub/sdk_increments.hpp"
 #include "net/hub/sdk_wire.hpp"
 
 namespace waggle::hub_sdk {
@@ -18,6 +20,9 @@ class client {
   };
 
   client(std::string api_url, const channels& via);
+  /// Before any call but `user_exists`.
+  void remember_in(hub_memory& memory) { memory_ = &memory; }
+  void note_project(const tenant_id& user, const uuid& project) { memory_->note_project(user, project); }
 
   reply<bool> user_exists(tenant_id user, const std::string& trace);
   /// The limits on collections and vectors; none for an unknown user. `last` stands in for those that do not arrive.
@@ -32,14 +37,42 @@ class client {
   reply<void> report(const hub_totals& totals, const hub_api::totals_source& source);
 
  private:
+  struct quota_verdict {
+    int status = 0;
+    std::optional<growth_opinion> opinion;
+  };
+  /// A report of vectors in progress.
+  struct vector_report {
+    const hub_totals& totals;
+    const hub_api::totals_source& source;
+    record_claims claims;
+    std::vector<registration> own;  ///< this database's records, as last listed
+  };
+
   using body_reader = std::function<result<void>(std::string_view)>;
   /// Returns the status: 2xx, whose body `read` has accepted, or a rejection.
   reply<int> send(hub_line& line, request what, body_reader read, hub_call how);
   /// TENANT_NOT_FOUND for an unknown user.
   reply<collection_list> list(hub_line& line, tenant_id user, std::string trace = {});
-  reply<said_limit> vector_limit(tenant_id user, const collection_list& listed, const std::string& trace);
-  /// Registers every new collection that HiveHub accepts, and updates `listed`.
-  reply<void> register_new(const hub_totals& totals, const hub_api::totals_source& source, collection_list& listed);
+  /// Names the user or one of its projects, whichever HiveHub takes.
+  reply<quota_verdict> ask_quota(hub_line& line, tenant_id user, std::string_view operation, std::uint64_t size,
+                                 hub_call how);
+  /// None if HiveHub names no limit.
+  reply<std::optional<vector_allowance>> allowance(tenant_id user, const collection_list& listed,
+                                                   const std::string& trace);
+  boost::asio::awaitable<void> observe_scope(tenant_id user, const collection_list& listed, std::uint64_t current,
+                                             const std::string& trace);
+  /// Tries the projects in turn, and moves the one that HiveHub takes to the front. Returns the last status.
+  reply<int> register_one(const vector_report& report, std::vector<uuid>& projects, const std::string& name,
+                          std::uint32_t dimension);
+  /// Registers every new collection that HiveHub accepts, and updates `report.own`.
+  reply<void> register_new(vector_report& report, collection_list listed);
+  reply<void> put_usage(const vector_report& report, uuid collection, vector_totals figures, bool repeatable);
+  reply<void> put_totals(vector_report& report);
+  /// `probe`: some record that holds vectors is sent an increment, if only zero. `taken` gets the last such one.
+  reply<void> put_increments(vector_report& report, bool probe, increment& taken);
+  /// Sends totals or increments, and finds out which if that is unknown.
+  reply<void> put_vectors(vector_report& report);
   reply<void> report_vectors(const hub_totals& totals, const hub_api::totals_source& source);
   /// Zero if HiveHub has no graph database for the user.
   reply<graph_totals> graph_held(tenant_id user);
@@ -48,6 +81,8 @@ class client {
 
   std::string api_url_;
   const channels via_;
+  hub_memory* memory_ = nullptr;
+  std::atomic<bool> quota_needs_project_{false};
   std::atomic<graph_meanings> graph_meanings_{graph_meanings{}};
 };
 

@@ -5,8 +5,6 @@
 
 namespace waggle::hub_sdk {
 
-enum class usage_meaning : std::uint8_t { unknown, totals, increments };
-
 struct graph_meanings {
   usage_meaning counts = usage_meaning::unknown, bytes = usage_meaning::unknown;
   bool operator==(const graph_meanings&) const = default;

@@ -27,13 +27,13 @@ std::vector<usage_update> plan_usage(const hub_totals& totals, const std::vector
     const auto own = match.empty() ? vector_totals{} : match.mapped();
     rest.vectors -= std::min(rest.vectors, own.vectors);
     rest.bytes -= std::min(rest.bytes, own.bytes);
-    updates.push_back({one.id, own});
+    updates.push_back({one.id, own, one.vectors, match.empty()});
   }
-  auto& carrier = updates[vacant.value_or(0)].totals;
-  carrier.vectors += rest.vectors;
-  carrier.bytes += rest.bytes;
-  for (std::size_t i = 0; i < updates.size(); ++i) updates[i].grows = updates[i].totals.vectors > registered[i].vectors;
-  std::stable_partition(updates.begin(), updates.end(), [](const usage_update& one) { return !one.grows; });
+  auto& carrier = updates[vacant.value_or(0)];
+  carrier.totals.vectors += rest.vectors;
+  carrier.totals.bytes += rest.bytes;
+  if (rest != vector_totals{}) carrier.vacant = false;
+  std::ranges::stable_partition(updates, [](const usage_update& one) { return one.totals.vectors <= one.listed; });
   return updates;
 }
 

@@ -7,7 +7,8 @@ namespace waggle::hub_sdk {
 struct usage_update {
   uuid collection{};
   vector_totals totals;
-  bool grows = false;
+  std::uint64_t listed = 0;  ///< the vectors that the record has now
+  bool vacant = false;       ///< it has no collection, and carries nothing
 };
 
 std::vector<std::string> unregistered_names(const hub_totals& totals, const std::vector<registration>& registered);

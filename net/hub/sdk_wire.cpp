@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "base/datetime.hpp"
 #include "base/json.hpp"
 #include "base/text_out.hpp"
 #include "base/uuid.hpp"
@@ -87,8 +88,8 @@ request update_usage(const uuid& collection, const vector_totals& totals) {
   return out;
 }
 
-request check_quota(const tenant_id& user, std::string_view operation, std::uint64_t size) {
-  return {"POST", "/api/internal/vectorizer/quota", check_quota_request(user, operation, size)};
+request check_quota(const uuid& project, std::string_view operation, std::uint64_t size) {
+  return {"POST", "/api/internal/vectorizer/quota", check_quota_request(tenant_id{project}, operation, size)};
 }
 
 request get_database(const tenant_id& user) { return {"GET", graph_path(user) + "/database", ""}; }
@@ -135,22 +136,25 @@ result<collection_list> read_collections(std::string_view body, const tenant_id&
         !from["collection_name"].is_string() || !from["vector_count"].get_uint64(one.vectors))
       return unexpected("Collection");
     one.name = from["collection_name"].as_string();
+    const auto created = from["created_at"].is_string() ? parse_instant(from["created_at"].as_string()) : std::nullopt;
+    if (created) one.created_ms = 1000 * created->unix_seconds;
     if (one.name.starts_with(prefix)) one.name.erase(0, prefix.size());
   }
   std::ranges::sort(list.collections, {}, &registration::id);
   return list;
 }
 
-result<said_limit> read_vector_limit(std::string_view body, const tenant_id& user) {
+result<std::optional<vector_allowance>> read_allowance(std::string_view body, const tenant_id& user) {
   json_parser parser;
   const auto root = root_of(parser, body);
-  if (root["valid"].is_bool() && !root["valid"].as_bool()) return said_limit{};
+  if (root["valid"].is_bool() && !root["valid"].as_bool()) return std::optional<vector_allowance>();
   const auto quota = root["quota"];
-  std::uint64_t most = 0, current = 0;
-  if (!is_about(root, user) || !quota["max_vectors"].get_uint64(most) ||
-      !quota["current_vectors"].get_uint64(current) || !quota["can_insert"].is_bool())
+  vector_allowance allowed;
+  if (!is_about(root, user) || !quota["max_vectors"].get_uint64(allowed.most) ||
+      !quota["current_vectors"].get_uint64(allowed.current) || !quota["can_insert"].is_bool())
     return unexpected("CollectionValidation");
-  return said_limit{true, quota["can_insert"].as_bool() ? most : std::min(most, current)};
+  allowed.can_insert = quota["can_insert"].as_bool();
+  return std::optional(allowed);
 }
 
 result<uuid> read_created(std::string_view body) {

@@ -1,6 +1,5 @@
 #pragma once
 // The requests and responses of HiveHub's SDK, the crate hivehub-internal-sdk 1.0.0. Pure; any thread.
-#include <array>
 #include <string_view>
 #include <utility>
 
@@ -10,12 +9,16 @@
 
 namespace waggle::hub_sdk {
 
-using uuid = std::array<std::uint8_t, 16>;
+using uuid = hub_uuid;
 inline constexpr std::string_view access_keys_path = "/api/internal/access-keys";
 
 inline constexpr int status_not_found = 404, status_conflict = 409, status_over_quota = 429;
 
 constexpr bool is_success(int status) { return status / 100 == 2; }
+/// For a success or a rejection: the SDK does not say which status an unknown project gets.
+constexpr bool may_reject_project(int status) {
+  return !is_success(status) && status != status_conflict && status != status_over_quota;
+}
 
 struct request {
   std::string_view method;
@@ -27,6 +30,13 @@ struct registration {
   uuid id{}, project{};
   std::string name;
   std::uint64_t vectors = 0;
+  std::int64_t created_ms = 0;  ///< in whole seconds; 0 if HiveHub does not say
+  bool operator==(const registration&) const = default;
+};
+
+struct vector_allowance {
+  std::uint64_t most = 0, current = 0;
+  bool can_insert = true;
 };
 
 struct collection_list {
@@ -40,7 +50,7 @@ request list_collections(const tenant_id& user);
 request validate_collection(const uuid& collection, const tenant_id& user);
 request create_collection(const tenant_id& user, const uuid& project, std::string_view name, std::uint32_t dimension);
 request update_usage(const uuid& collection, const vector_totals& totals);
-request check_quota(const tenant_id& user, std::string_view operation, std::uint64_t size);
+request check_quota(const uuid& project, std::string_view operation, std::uint64_t size);
 request get_database(const tenant_id& user);
 request update_graph_usage(const tenant_id& user, const graph_totals& totals);
 /// VALIDATION_ERROR for what the SDK's keys cannot have: a user, a function list, or an unknown permission.
@@ -48,7 +58,8 @@ result<std::string> generate_key_body(const hub_access_key& wanted, std::string_
 
 // These read the body of a 2xx response. IO_ERROR if it is malformed or about another user.
 result<collection_list> read_collections(std::string_view body, const tenant_id& user);
-result<said_limit> read_vector_limit(std::string_view body, const tenant_id& user);
+/// None if HiveHub says that the collection is not the user's.
+result<std::optional<vector_allowance>> read_allowance(std::string_view body, const tenant_id& user);
 result<uuid> read_created(std::string_view body);
 result<bool> read_success(std::string_view body);
 result<graph_totals> read_graph_limits(std::string_view body);

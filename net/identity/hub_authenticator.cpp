@@ -185,6 +185,10 @@ boost::asio::awaitable<result<principal_ptr>> hub_authenticator::service(const h
   if (!key_id) co_return key_id.error();
   if (std::array<std::uint8_t, 16> uuid; *key_id && !parse_uuid(**key_id, uuid))
     co_return failure::validation("X-Hivehub-Access-Key-Id", "must be a UUID");
+  const auto project = single_header(request, "x-hivehub-project-id");
+  if (!project) co_return project.error();
+  hub_uuid project_id{};
+  if (*project && !parse_uuid(**project, project_id)) co_return failure::validation("X-Hivehub-Project-Id", "must be a UUID");
   auto who = std::make_shared<principal>();
   who->kind = principal_kind::service;
   who->may = {permission_set{permission::admin}, std::nullopt, !*user};
@@ -192,6 +196,7 @@ boost::asio::awaitable<result<principal_ptr>> hub_authenticator::service(const h
   who->on_behalf = user->has_value();
   who->key_id = key_id->value_or("");
   if (*user) who->suspended = !co_await hub_.is_active(**user, trace_parent(request));
+  if (*user && *project && !who->suspended) hub_.note_project(**user, project_id);
   co_return principal_ptr(std::move(who));
 }
 

@@ -88,6 +88,7 @@ constexpr named_schema named[] = {
     {"OneJob", "{success: boolean, message: string, job: BackupJob}"},
     // tenants
     {"Limit", "{limit: integer | null, used: integer, remaining: integer | null}"},
+    {"TenantProject", "{tenant_id: string, project_id: string | null, observed_project_id: string | null}"},
     {"Quota", "{tenant_id: string, storage: Limit, vectors: Limit, collections: Limit, graph: {nodes: Limit, relationships: Limit, storage: Limit},"
               " rate_limits: object, monthly: Limit, source: string, updated_at: string | null}"},
     {"TenantTiers", "{tenant_id: string, done?: boolean, collections: [{name: string, tier: \"disk\" | \"bucket\", vectors: integer, storage_bytes: integer, object_bytes: integer, reason?: string}]}"},
@@ -310,6 +311,9 @@ constexpr route_schema schemas[] = {
     {"POST /hub/tenant/{id}/hibernate", "TenantState", "", ""},
     {"POST /hub/tenant/{id}/wake", "TenantState", "", ""},
     {"PUT /hub/tenant/{id}/quota", "Quota", "{limits?: TenantLimits | null, expires_at?: string | null}", ""},
+    {"GET /hub/tenant/{id}/project", "TenantProject", "", ""},
+    {"PUT /hub/tenant/{id}/project", "TenantProject", "{project_id: string | null}", ""},
+    {"POST /hub/tenant/{id}/reconcile", "{tenant_id: string, scheduled: boolean}", "{graph?: boolean}", ""},
     {"GET /hub/tenant/{id}/ip_lists", "IpLists", "", ""},
     {"PUT /hub/tenant/{id}/ip_lists", "IpLists", "{tenant_id?: string, allowlist?: [string] | null, blocklist?: [string] | null}", ""},
     {"GET /hub/migration", "{collections: [object], total: integer, plan_id: string | null}", "", ""},

@@ -62,7 +62,7 @@ struct control_record {
   std::string space, key, value;
 };
 /// Spaces of node records that an empty cluster needs. Who its nodes are, what they keep where and what they are at work on is its own.
-inline constexpr std::array<std::string_view, 7> control_spaces = {"tenants", "keys", "users", "revoked_tokens", "addresses", "hub_events", "backup_schedules"};
+inline constexpr std::array<std::string_view, 8> control_spaces = {"tenants", "keys", "users", "revoked_tokens", "addresses", "hub_events", "backup_schedules", "hub_accounts"};
 std::string encode_control(const std::vector<control_record>& records);
 result<std::vector<control_record>> decode_control(std::string_view text);
 

@@ -1,12 +1,13 @@
 """A HiveHub that speaks its SDK's protocol: the mock, the gateway in front of a node, and both sides' figures."""
 
 import os
+import re
 import subprocess
 import time
 
 from client import Client
 from cluster_world import INBOUND_SECRET
-from mock_hub import MockHub
+from mock_hub import SERVICE_KEY, MockHub
 from node import built
 from scripted_http import ScriptedServer, response
 
@@ -16,16 +17,18 @@ FIGURES = ("vector_count", "storage_bytes", "node_count", "relationship_count", 
 
 
 class SdkHub(MockHub):
+    protocol = "sdk"
+
     def __init__(self, *arguments):
-        super().__init__("--protocol", "sdk", *arguments)
+        super().__init__("--protocol", self.protocol, *arguments)
 
     def settings(self, **more):
-        usual = {"hub.protocol": "sdk", "hub.inline_deadline_ms": 10000}
+        usual = {"hub.protocol": self.protocol, "hub.inline_deadline_ms": 10000}
         usual |= {"hub.circuit_breaker.open_seconds": 1, "hub.circuit_breaker.max_open_seconds": 1}
         return super().settings(**usual | more)
 
-    def user(self, name, **limits):
-        return self.control("POST", "/users", {"name": name, "limits": limits})["id"]
+    def user(self, name, projects=(), **limits):
+        return self.control("POST", "/users", {"name": name, "projects": list(projects), "limits": limits})["id"]
 
     def figures(self, user):
         present = self.control("GET", f"/usage/{user}")["present"]
@@ -34,9 +37,30 @@ class SdkHub(MockHub):
     def records(self, user, field="vector_count"):
         return {one["collection_name"]: one[field] for one in self.control("GET", f"/usage/{user}")["collections"]}
 
+    def store_elsewhere(self, user, name, vectors, project=None):
+        """Reports a collection as another database would."""
+        calls = "/api/internal/vectorizer"
+        wanted = {"collection_name": name, "project_id": project or user, "dimension": 2}
+        record = self.call("POST", f"{calls}/users/{user}/collections", wanted, X_Service_Key=SERVICE_KEY).json()
+        usage = {"vector_count": vectors, "storage_bytes": 10 * vectors}
+        path = f"{calls}/collections/{record['collection_id']}/usage"
+        assert self.call("PUT", path, usage, X_Service_Key=SERVICE_KEY).status == 200
 
-def through_gateway(node, user):
-    return node.client(headers={**OPERATOR, "x-hivehub-user-id": user})
+
+class PathsHub(SdkHub):
+    """The same helpers for the other protocol. Its `storage_bytes` include the graph's."""
+
+    protocol = "paths"
+
+
+def through_gateway(node, user, project=None):
+    named = {"x-hivehub-project-id": project} if project else {}
+    return node.client(headers={**OPERATOR, "x-hivehub-user-id": user, **named})
+
+
+def rejected_tenants(*nodes):
+    text = "".join(node.client(headers=OPERATOR).get("/metrics").text for node in nodes)
+    return set(re.findall(r'^waggle_usage_failed_reports\{tenant_id="(.+)",cause="rejected"\} [1-9]', text, re.M))
 
 
 def gateway(node, users_by_token):

@@ -18,6 +18,7 @@
 #include "net/admin/costs.hpp"
 #include "net/admin/damage.hpp"
 #include "net/admin/exports.hpp"
+#include "net/admin/billing.hpp"
 #include "net/admin/offload.hpp"
 #include "net/admin/services.hpp"
 #include "net/admin/upgrade.hpp"
@@ -385,6 +386,7 @@ rest::route_table node::routes() {
     table.add(rest::cluster_routes, {config_, state_, roll});
   table.add(rest::scrub_routes, {state_, *tenancy_->scrubs});
   table.add(rest::offload_routes, {roll, *tenancy_->offloads});
+  table.add(rest::billing_routes, {door, roll, usage.at_hub, access_->hub.get()});
   table.add(rest::store_routes, {*tenancy_->reclaimer});
   table.add(rest::upgrade_routes, {*data_->upgrade});
   table.add(rest::damage_routes, {state_, *tenancy_->damage, cluster_->rpc.get()});

@@ -94,6 +94,7 @@ yaml_dep = dependency('yaml-cpp')
 spdlog_dep = dependency('spdlog')
 fmt_dep = dependency('fmt')
 argon2_dep = dependency('libargon2')
+jose_dep = dependency('jose')
 cli11_dep = dependency('CLI11')
 
 doctest_dep = dependency('doctest', required: false)

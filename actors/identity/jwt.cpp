@@ -1,45 +1,16 @@
 #include "actors/identity/jwt.hpp"
 
-#include "base/crypto.hpp"
+#include <algorithm>
+#include <array>
+
+#include "actors/identity/jws.hpp"
 #include "base/json.hpp"
 #include "base/text_out.hpp"
 
 namespace waggle {
 namespace {
-constexpr std::size_t token_bytes_max = 8192;
 constexpr std::int64_t clock_skew_s = 60;
-
-struct token_parts {
-  std::string_view header, payload, signature, signed_text;
-};
-
-std::optional<token_parts> split(std::string_view token) {
-  const auto first = token.find('.');
-  if (first == token.npos) return std::nullopt;
-  const auto second = token.find('.', first + 1);
-  if (second == token.npos || token.find('.', second + 1) != token.npos) return std::nullopt;
-  token_parts p{token.substr(0, first), token.substr(first + 1, second - first - 1), token.substr(second + 1),
-                token.substr(0, second)};
-  if (p.header.empty() || p.payload.empty() || p.signature.empty()) return std::nullopt;
-  return p;
-}
-
-/// Exactly one `alg`, HS256; no extension that would have to be understood.
-bool is_hs256(std::string_view header) {
-  json_parser parser;
-  const auto root = parser.parse(header);
-  if (!root || !root->is_object()) return false;
-  std::size_t algorithms = 0;
-  bool hs256 = false;
-  for (const auto member : root->as_object()) {
-    if (member.key == "crit" || member.key == "zip" || member.key == "enc") return false;
-    if (member.key != "alg") continue;
-    ++algorithms;
-    const json_value value(member.value);
-    hs256 = value.is_string() && value.as_string() == "HS256";
-  }
-  return algorithms == 1 && hs256;
-}
+constexpr std::array<std::string_view, 1> login_algorithm{"HS256"};
 
 bool read_text(const json_value& root, std::string_view name, std::string& out) {
   const auto v = root[name];
@@ -75,24 +46,17 @@ std::optional<jwt_claims> read_claims(std::string_view payload) {
 }
 }  // namespace
 
-bool has_jwt_shape(std::string_view text) { return split(text).has_value(); }
+bool has_jwt_shape(std::string_view text) {
+  return std::ranges::count(text, '.') == 2 && !text.starts_with('.') && !text.ends_with('.') &&
+         text.find("..") == text.npos;
+}
 
 std::string sign_jwt(std::string_view payload, std::string_view secret) {
-  auto token = base64url_encode(R"({"alg":"HS256","typ":"JWT"})") + "." + base64url_encode(payload);
-  const auto signature = base64url_encode(hmac_sha256(secret, token));
-  return token.append(".").append(signature);
+  return sign_jws(payload, hs256_jwk(secret), login_algorithm.front());
 }
 
 std::optional<std::string> open_jwt(std::string_view token, std::string_view secret) {
-  if (token.size() > token_bytes_max) return std::nullopt;
-  const auto parts = split(token);
-  if (!parts) return std::nullopt;
-  const auto signature = base64url_decode(parts->signature);
-  const auto expected = hmac_sha256(secret, parts->signed_text);
-  if (!signature || !constant_time_equal(*signature, expected)) return std::nullopt;
-  const auto header = base64url_decode(parts->header);
-  if (!header || !is_hs256(*header)) return std::nullopt;
-  return base64url_decode(parts->payload);
+  return verify_jws(token, hs256_jwk(secret), login_algorithm);
 }
 
 std::string issue_jwt(const jwt_claims& c, std::string_view secret) {

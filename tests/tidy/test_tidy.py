@@ -92,6 +92,7 @@ DOORS = {
     r"rocksdb/": ["storage/kv/"],
     r"lz4": ["storage/log/"],
     r"argon2": ["actors/identity/password.cpp"],
+    r"jose/|jansson": ["actors/identity/jws.cpp"],
     r"roaring/": ["storage/payload/row_bitmap.cpp"],
     r"hwy/": ["storage/index/"],
     r"faiss/": ["storage/index/"],

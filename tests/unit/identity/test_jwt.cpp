@@ -56,6 +56,17 @@ TEST_CASE("jwt: an independent signature") {
   CHECK(sign_jwt("{}", secret) == "eyJhbGciOiJIUzI1NiIsInR5cCI6IkpXVCJ9.e30.svo3sQiBr6VRrugrrB1OoHS7Y-c0pzdPFYhCfjX7elM");
 }
 
+TEST_CASE("jwt: a secret of any length signs as plain HMAC does") {
+  for (const std::size_t bytes : {32, 64, 65, 1024, 1025, 5000}) {
+    CAPTURE(bytes);
+    const std::string key(bytes, 's');
+    const auto token = forged(R"({"alg":"HS256","typ":"JWT"})", key);
+    CHECK(sign_jwt(payload, key) == token);
+    CHECK(open_jwt(token, key) == payload);
+    CHECK_FALSE(open_jwt(token, key + "s").has_value());
+  }
+}
+
 TEST_CASE("jwt: claims come back") {
   auto claims = some_claims();
   claims.tenant_id = "a0000000-0000-0000-0000-000000000000";

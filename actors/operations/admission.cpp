@@ -20,6 +20,7 @@ bool admission::is_open(char permission_class, std::string_view function) const 
   if (is_log_in(function)) return mode_.local_users;
   // The console's files are constants of the program, and a browser loads them before it has a key.
   if (function == "console") return true;
+  if (function == "oauth.metadata") return true;  // It tells a client how to get a credential.
   if (config_.cluster.enabled) return is_probe(function) && !config_.auth.protect_health;
   return mode_.public_routes_open && permission_class == 'P';
 }

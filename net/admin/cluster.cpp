@@ -58,7 +58,8 @@ answer cluster_health(tenant_admin_context& c) {
   const bool ready = c.node.ready.load(std::memory_order_relaxed);
   const bool degraded = !totals || !c.node.store_fault().empty();
   const auto hub_fault = c.node.hub_fault(), usage_fault = c.node.usage_fault();
-  const bool healthy_node = !degraded && hub_fault.empty() && usage_fault.empty();
+  const auto oauth_fault = c.node.oauth_fault();
+  const bool healthy_node = !degraded && hub_fault.empty() && usage_fault.empty() && oauth_fault.empty();
   std::string out;
   json_writer w(out);
   w.begin_object().member("status", !ready ? "unhealthy" : healthy_node ? "healthy" : "degraded");
@@ -66,6 +67,7 @@ answer cluster_health(tenant_admin_context& c) {
   if (c.config.hub.enabled) w.member("hivehub_protocol", c.node.hub_protocol_name());
   if (!hub_fault.empty()) w.member("hivehub_error", hub_fault);
   if (!usage_fault.empty()) w.member("usage_error", usage_fault);
+  if (!oauth_fault.empty()) w.member("oauth_error", oauth_fault);
   w.member("tenant_count", totals ? totals->tenants : 0);
   w.member("total_storage_gb", totals ? static_cast<double>(totals->bytes) / 1e9 : 0.0);
   w.member("uptime_seconds", c.node.uptime_seconds()).member("version", c.node.version);

@@ -93,7 +93,7 @@ auto exchange::check_head() -> outcome {
   if (site.check_host && named && !host_allowed(site, authority))
     return refuse(failure(ec::origin_denied, "This Host is not served here (server.allowed_hosts)"));
   if (const auto origin = request_.header("Origin")) {
-    const bool to_mcp = !request_.segments.empty() && request_.segments.front() == "mcp";
+    const bool to_mcp = (!request_.segments.empty() && request_.segments.front() == "mcp") || is_well_known(request_);
     const auto verdict = judge_origin(site, *origin, authority, tls_, to_mcp);
     if (verdict == origin_verdict::denied)
       return refuse(

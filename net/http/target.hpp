@@ -26,4 +26,7 @@ std::string_view trace_parent(const http_request& request);
 /// ≥ 1.
 result<void> set_deadline(http_request& request, std::int64_t now_us, int timeout_ms);
 
+/// Below /.well-known (RFC 8615), where clients look for what is public.
+inline bool is_well_known(const http_request& request) { return !request.segments.empty() && request.segments.front() == ".well-known"; }
+
 }  // namespace waggle

@@ -25,6 +25,6 @@ struct endpoint_services {
 using endpoint_context = rest::context_with<endpoint_services>;
 
 extern const rest::route_group<endpoint_context> endpoint_routes;
-void add_routes(rest::route_table& table, const endpoint_services& services);
+void add_routes(rest::route_table& table, const endpoint_services& services, const oauth_settings& oauth);
 
 }  // namespace waggle::mcp

@@ -11,6 +11,7 @@
 #include "net/mcp/desk.hpp"
 #include "net/mcp/error_numbering.hpp"
 #include "net/mcp/live_answer.hpp"
+#include "net/mcp/protected_resource.hpp"
 #include "net/mcp/refusal.hpp"
 #include "net/mcp/turn.hpp"
 #include "net/rest/route_caller.hpp"
@@ -41,9 +42,10 @@ struct reply {
   int retry_after_seconds = 0;
   std::string session;
   bool events = false;  ///< the body is events already
+  std::string_view scope_needed;
 };
 
-reply refused(std::string_view id, const rpc_error& why) { return {write_error(id, why), why.http_status, why.retry_after_seconds, {}, false}; }
+reply refused(std::string_view id, const rpc_error& why) { return {write_error(id, why), why.http_status, why.retry_after_seconds, {}, false, why.scope_needed}; }
 std::int64_t now_s() { return system_clock().unix_ms() / 1000; }
 
 rpc_error invalid(const endpoint_context& c, int http_status, std::string_view why, std::string_view code) {
@@ -299,7 +301,10 @@ rest::answer mcp_message(endpoint_context& c) {
     said = co_await answer_batch(c, body->root());
   else
     said = co_await answer_message(c, body->root(), nullptr, accepted.streams);
-  co_return as_http(std::move(said), accepted);
+  const auto scope_needed = said.scope_needed;
+  auto response = as_http(std::move(said), accepted);
+  if (!scope_needed.empty()) response.headers.push_back({"WWW-Authenticate", scope_challenge(c.config.mcp.oauth, scope_needed)});
+  co_return response;
 }
 
 rest::answer mcp_events(endpoint_context& c) {
@@ -332,12 +337,18 @@ rest::answer mcp_end_session(endpoint_context& c) {
   co_return gone;
 }
 
-http_response mcp_refusal(const failure& why, const http_request& request) {
+rest::answer oauth_metadata(endpoint_context& c) {
+  if (c.config.mcp.oauth.issuer.empty()) co_return failure(ec::route_not_found);
+  co_return json_response(resource_metadata(c.config.mcp.oauth));
+}
+
+http_response mcp_refusal(const oauth_settings& oauth, const failure& why, const http_request& request) {
   auto e = numbered_for(request, error_of(why, request.correlation_id, "mcp"));
   // The stateless revision keeps that number for what it meant before.
   if (e.code == rpc_code::not_authenticated && seems_stateless(request)) e.code = rpc_code::authentication_failed;
   auto response = error_response(why, request.correlation_id);
   response.body = write_error("", e);
+  add_challenge(oauth, why, response);
   return response;
 }
 
@@ -348,12 +359,14 @@ constinit const rest::route_group<endpoint_context> endpoint_routes = {
     {"POST", "/mcp", needs::identity, "mcp", mcp_message, "Model Context Protocol: one JSON-RPC message", R"({"jsonrpc":"2.0","id":1,"method":"tools/list"})"},
     {"GET", "/mcp", needs::identity, "mcp", mcp_events, "Open an MCP session's stream of server-sent events", ""},
     {"DELETE", "/mcp", needs::identity, "mcp", mcp_end_session, "End an MCP session", ""},
+    {"GET", "/.well-known/oauth-protected-resource", needs::nothing, "oauth.metadata", oauth_metadata, "OAuth metadata of /mcp", ""},
+    {"GET", "/.well-known/oauth-protected-resource/mcp", needs::nothing, "oauth.metadata", oauth_metadata, "OAuth metadata of /mcp", ""},
 };
 // clang-format on
 
-void add_routes(rest::route_table& table, const endpoint_services& services) {
+void add_routes(rest::route_table& table, const endpoint_services& services, const oauth_settings& oauth) {
   table.add(endpoint_routes, services);
-  table.set_error_writer("mcp", mcp_refusal);
+  table.set_error_writer("mcp", std::bind_front(mcp_refusal, oauth));
 }
 
 }  // namespace waggle::mcp

@@ -11,6 +11,6 @@ mcp_lib = static_library('waggle_mcp',
   custom_target(kwargs: async_unit, output: 'tool_run.unity.cpp', input: [
     'collection_tools.cpp', 'core_tools.cpp', 'fused_search.cpp', 'point_tools.cpp', 'search_tools.cpp', 'tool_run.cpp']),
   custom_target(kwargs: async_unit, output: 'mcp.unity.cpp', input: [
-    'endpoint.cpp', 'listening.cpp', 'live_answer.cpp', 'resources.cpp', 'tools.cpp']),
+    'endpoint.cpp', 'listening.cpp', 'live_answer.cpp', 'protected_resource.cpp', 'resources.cpp', 'tools.cpp']),
   include_directories: root_inc, dependencies: [mcp_messages_dep, graph_front_dep, rest_dep])
 mcp_dep = declare_dependency(link_with: mcp_lib, dependencies: [mcp_messages_dep, graph_front_dep, rest_dep])

@@ -32,6 +32,7 @@ struct rpc_error {
   std::string data;  ///< members of `data`, without braces
   int http_status = 200;
   int retry_after_seconds = 0;
+  std::string_view scope_needed;  ///< the OAuth scope with which the caller may try again; static storage
 };
 
 enum class message_kind : std::uint8_t { request, notification, response };

@@ -3,6 +3,7 @@
 #include <vector>
 
 #include "actors/metering/quota_ledgers.hpp"
+#include "auth/oauth_scopes.hpp"
 #include "base/checksum.hpp"
 #include "base/clock.hpp"
 #include "base/text_out.hpp"
@@ -44,6 +45,25 @@ bool offers(const endpoint_context& c, const principal& who, const tool& t) {
   return std::ranges::any_of(*who.scopes, [&](const collection_scope& one) {
     return check_rights(one.may, t.permission, function_of(t), c.config.auth.read_write_manages_collections).has_value();
   });
+}
+
+/// Tells an OAuth client the lowest scope above its own that would allow the call, so that it can ask its user for it.
+/// `by_statement`: the tool is allowed, but its statement does more than read.
+rpc_error with_scope_needed(const endpoint_context& c, const tool& t, ec why, bool by_statement, rpc_error refusal) {
+  if (c.who->kind != principal_kind::oauth || why != ec::forbidden) return refusal;
+  bool above = false;
+  for (const auto& scope : oauth_scopes) {
+    if (!std::exchange(above, above || c.who->may.permissions.has(scope.grants))) continue;
+    auto raised = std::make_shared<principal>(*c.who);
+    raised->may = {permission_set{scope.grants}};
+    auto call = route_of(t);
+    if (by_statement) call.permission = 'W';
+    if (!c.routes.admit(*with_rights_of_mcp(std::move(raised), c.config.mcp), call)) continue;
+    refusal.http_status = 403;
+    refusal.scope_needed = scope.name;
+    break;
+  }
+  return refusal;
 }
 
 /// The limit on tool calls, besides that on all requests.
@@ -120,7 +140,7 @@ rpc_answer call_tool(const turn& t) {
   if (auto may = c.routes.admit(*c.who, route_of(*wanted)); !may) {
     c.routes.counted().tool_refused(wanted->name);
     co_await c.routes.refused(c, route_of(*wanted), may.error().code, collection_named_in(*wanted, given_arguments));
-    co_return error_of(may.error(), id, wanted->name);
+    co_return with_scope_needed(c, *wanted, may.error().code, false, error_of(may.error(), id, wanted->name));
   }
   const auto& limits = c.config.mcp;
   admission_ticket mine;
@@ -146,6 +166,7 @@ rpc_answer call_tool(const turn& t) {
   auto refusal = error_of(why, id, wanted->name, collection_named_in(*wanted, given_arguments));
   // The permission depends on the statement, so the tool's name does not explain the refusal.
   if (wanted->uses_graph && why.code == ec::forbidden) refusal.message += ": " + why.message;
+  if (wanted->uses_graph) co_return with_scope_needed(c, *wanted, why.code, true, std::move(refusal));
   co_return refusal;
 }
 

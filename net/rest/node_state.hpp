@@ -42,6 +42,8 @@ class node_state {
   std::function<std::string()> hub_fault = [] { return std::string(); };
   /// "" unless usage is rejected or overdue. It names tenants, so it is for operators only.
   std::function<std::string()> usage_fault = [] { return std::string(); };
+  /// "" unless the OAuth issuer's keys cannot be fetched.
+  std::function<std::string()> oauth_fault = [] { return std::string(); };
 
   const membership* members = nullptr;  ///< none on a single node
 

@@ -199,8 +199,8 @@ boost::asio::awaitable<http_response> pipeline::answer_route(http_request& reque
 
 boost::asio::awaitable<http_response> pipeline::answer_once(http_request& request, encoded_request* encoded, route_match& match,
                                                             request_outcome& outcome) {
-  // A log-in's own credential is all that counts.
-  if (!match.found || !ops::is_log_in(match.found->function) || !is_open(match)) {
+  // A log-in's own credential is all that counts, and what is well-known is the same for everybody.
+  if (!is_well_known(request) && (!match.found || !ops::is_log_in(match.found->function) || !is_open(match))) {
     principal_ptr shown;
     auto who = co_await identify(request, shown);
     const auto owner = who ? (*who)->tenant.value_or(tenant_id()) : tenant_id();

@@ -98,7 +98,7 @@ void pipeline::tell_tenant(const handler_context& outer, http_response& head) co
 std::optional<audited_request> pipeline::to_record(const http_request& request, const route_match& match, const request_outcome& outcome, int status) const {
   if (!audit_ || outcome.elsewhere || is_told_by_calls(outcome.seen, status)) return std::nullopt;
   if (!config_.cluster.enabled && !is_recorded_standalone(match, status)) return std::nullopt;
-  const bool open = is_open(match) && !(match.found && ops::is_log_in(match.found->function));
+  const bool open = is_well_known(request) || (is_open(match) && !(match.found && ops::is_log_in(match.found->function)));
   const auto [recorded, why] = recorded_outcome(outcome.seen, status, outcome.code);
   return audited_request{request, match, outcome.who.get(), open, recorded, why, outcome.seen.named};
 }

@@ -272,6 +272,8 @@ constexpr route_schema schemas[] = {
     {"POST /mcp", "any", "any", "tools?: string, error_codes?: string"},
     {"GET /mcp", "text", "", "tools?: string, error_codes?: string"},
     {"DELETE /mcp", "204", "", "tools?: string, error_codes?: string"},
+    {"GET /.well-known/oauth-protected-resource", "{resource: string, resource_name: string, authorization_servers: [string], scopes_supported: [string], bearer_methods_supported: [string]}", "", "tools?: string, error_codes?: string"},
+    {"GET /.well-known/oauth-protected-resource/mcp", "{resource: string, resource_name: string, authorization_servers: [string], scopes_supported: [string], bearer_methods_supported: [string]}", "", "tools?: string, error_codes?: string"},
     // HiveHub and tenants
     {"GET /hub/backups", "{success: boolean, message: string, backups: [Backup]}", "", "user_id?: string"},
     {"POST /hub/backups", "OneBackup", "{user_id?: string, name: string, description?: string | null, collections?: [string] | null, format?: \"json\" | \"native\", mode?: \"full\" | \"incremental\", base_id?: string, skip_lost?: boolean}", "", "OneJob"},
@@ -323,7 +325,7 @@ constexpr route_schema schemas[] = {
     {"POST /hub/migration/finish", "Migration", "{plan_id: string}", ""},
     {"GET /hub/migration/{plan_id}", "object", "", ""},
     // nodes
-    {"GET /cluster/health", "{status: string, cluster_mode: boolean, hivehub_connection: string, hivehub_protocol?: string, hivehub_error?: string, usage_error?: string, uptime_seconds: integer, version: string, nodes_total: integer, nodes_healthy: integer}", "", ""},
+    {"GET /cluster/health", "{status: string, cluster_mode: boolean, hivehub_connection: string, hivehub_protocol?: string, hivehub_error?: string, usage_error?: string, oauth_error?: string, uptime_seconds: integer, version: string, nodes_total: integer, nodes_healthy: integer}", "", ""},
     {"GET /cluster/damage", "{nodes: [{name: string, answered: boolean, stalled_groups: [integer], total: integer, damage: [{kind: string, tenant: string | null,"
      " collection: string | null, collection_id: string | null, file: string | null, detail: string, since: string}]}]}", "", ""},
     {"POST /cluster/scrub", "Scrub", "", "node?: string"},

@@ -69,7 +69,7 @@ struct route_match {
 
 class route_table {
  public:
-  using error_writer = http_response (*)(const failure& why, const http_request& request);
+  using error_writer = std::function<http_response(const failure& why, const http_request& request)>;
 
   void add(route_group<handler_context> group);
   template <class Services>
@@ -83,7 +83,7 @@ class route_table {
     insert({row.method, row.path, static_cast<char>(row.permission), row.function, std::move(bound), row.summary, row.example});
   }
   /// For the paths that begin with `segment`, known or not: a protocol has its own error format.
-  void set_error_writer(std::string_view segment, error_writer writer) { error_writers_[segment] = writer; }
+  void set_error_writer(std::string_view segment, error_writer writer) { error_writers_[segment] = std::move(writer); }
 
   /// In the order of their schemas, whichever group was added first; unimplemented routes last.
   std::span<const route> all() const { return routes_; }

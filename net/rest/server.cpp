@@ -27,6 +27,7 @@ answer health(server_context& c) {
     fault = "Backups cannot be copied to or deleted from the S3 bucket; see the log and check backup.s3";
   if (fault.empty()) fault = c.node.hub_fault();
   if (fault.empty()) fault = c.node.usage_fault();
+  if (fault.empty()) fault = c.node.oauth_fault();
   const bool ready = c.node.ready.load(std::memory_order_relaxed);
   std::string out;
   out.reserve(512);

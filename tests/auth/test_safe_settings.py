@@ -74,4 +74,5 @@ def test_without_the_console_only_the_login_is_public(tenants):
     paths = root.ok("GET", "/openapi.json")["paths"]
     assert "/ui" not in paths and root.get("/ui").status == 404
     for path in ("/ui", "/ui/index.html", *paths):
-        assert stranger.get(path.replace("{", "").replace("}", "")).status == 401, path
+        expected = 404 if path.startswith("/.well-known/") else 401
+        assert stranger.get(path.replace("{", "").replace("}", "")).status == expected, path

@@ -25,6 +25,8 @@ def test_every_example_works(make_node, realm):
 def faults_of(document, place, example):
     if example.is_("GET", "/mcp"):
         return []  # an answer without an end: tests/mcp/test_streams.py
+    if example.path.startswith("/.well-known/"):
+        return []  # needs an issuer: tests/mcp/test_oauth.py
     if example.missing:
         return [f"{example}: no example of {', '.join(example.missing)}"]
     client, real, headers = place.ready(example)

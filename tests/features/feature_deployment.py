@@ -15,6 +15,7 @@ from document_library import Library, SwitchedModel
 from mock_hub import MockHub, bearer
 from model_server import providers_setting
 from node import Node
+from oauth_issuer import Issuer
 from ports import free_port
 from qdrant_routes import Qdrant
 from s3_server import S3Server
@@ -45,6 +46,7 @@ class Deployment(contextlib.ExitStack):
         self.directory, self.options, self.nodes = directory, options, []
         self.hub, self.s3 = self.enter_context(MockHub()), self.enter_context(S3Server())
         self.model = self.enter_context(SwitchedModel())
+        self.issuer = self.enter_context(Issuer()) if "oauth" in options else None
         self.key_file = directory / "master.key"
         self.encryption = new_master_key(self.key_file)
         self.headers = None if "standalone" in options else OPERATOR
@@ -60,6 +62,7 @@ class Deployment(contextlib.ExitStack):
             "model": providers_setting(self.directory, self.model.embedder()),
             "bucket": self.s3.settings(),
             "offloading": offload_settings(self.s3.port),
+            "oauth": self.issuer and self.issuer.settings(),
             "shared_backups": {"backup.shared": "true", "backup.backup_dir": self.directory / "shared"},
         }
         settings = {"backup.cluster_dir": self.directory / "cluster_backups"}

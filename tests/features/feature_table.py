@@ -25,6 +25,7 @@ from disk_collections import PAGED, metric
 from document_library import Library
 from embedding_server import embedding
 from feature_deployment import MARKER, POINTS, Tenant
+from mcp_client import CORE_PATH, Mcp
 from qdrant_routes import Qdrant
 
 
@@ -320,6 +321,14 @@ def offloading(tenant):
     tenant.offload()
 
 
+def oauth(tenant):
+    headers = {"Authorization": "Bearer " + tenant.deployment.issuer.token(tenant_id=tenant.id, scope="waggle:read")}
+    yield
+    page = Mcp(tenant.client(**headers), path=CORE_PATH).use("list_points", collection=tenant.collection, limit=POINTS)
+    expected = tenant.points(tenant.points_version)
+    assert {str(point["id"]) for point in page["points"]} == {str(point["id"]) for point in expected}
+
+
 def crash(tenant):
     yield
     nodes = tenant.deployment.nodes
@@ -354,6 +363,7 @@ FEATURES = {
     "on_disk": Feature(on_disk),
     "aliases": Feature(),
     "item_results": Feature(item_results),
+    "oauth": Feature(oauth, ("oauth",)),
     "key_rotation": Feature(key_rotation, ("encryption",)),
     "split": Feature(split, ("cluster", "split")),
     "crash": Feature(crash),
@@ -386,5 +396,6 @@ FEATURES = {
 REFUSED = {
     frozenset({"cluster", "tenant_databases"}): "can't be storage in a cluster",
     frozenset({"standalone", "offloading"}): "needs multi-tenant mode",
+    frozenset({"standalone", "oauth"}): "needs auth.enabled: true or multi-tenant mode",
     frozenset({"encryption", "shared_backups"}): "can't be combined with tenancy.encryption.enabled",
 }

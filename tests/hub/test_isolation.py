@@ -44,12 +44,12 @@ class Route:
 
 
 def routes_of(world, console=False):
-    """The console's files, or all other routes: only those files are for everybody."""
+    """The console's files, or all other routes: only those files, and OAuth's metadata, are for everybody."""
     document = world.client("acme").ok("GET", "/openapi.json")
     found = [Route(method.upper(), path, operation) for path, operations in document["paths"].items()
              for method, operation in operations.items() if method in METHODS]
     assert len(found) > 90
-    return [route for route in found if (route.function == "console") == console]
+    return [route for route in found if (route.function == "console") == console and route.function != "oauth.metadata"]
 
 
 def fill(client, name="docs"):
@@ -95,6 +95,15 @@ def test_the_consoles_files_are_the_same_for_everybody(world):
             assert (answer.status, answer.text) == (200, first.text), path
     for method, path in (("POST", "/ui"), ("GET", "/ui/../collections"), ("GET", "/ui/a/b")):
         assert nobody.request(method, path).status == 401, path
+
+
+def test_what_is_well_known_is_the_same_for_everybody(world):
+    """With an issuer: tests/mcp/test_oauth.py, which also tries its tokens on every route."""
+    world.hub.act("users", world.users["birch"], "suspend")
+    for client in (world.node.client(), world.client("acme"), world.client("birch"), world.service()):
+        for path in ("oauth-protected-resource", "oauth-protected-resource/mcp", "../collections"):
+            answer = client.get(f"/.well-known/{path}")
+            assert answer.status == 404 and "X-Tenant-ID" not in answer.headers, path
 
 
 def test_a_suspended_user_is_refused_everywhere(world):

@@ -10,6 +10,7 @@ from mcp_client import Mcp  # noqa: E402
 from mock_hub import MockHub  # noqa: E402
 from model_server import ModelServer, providers_setting  # noqa: E402
 from node_fixtures import make_node, node, pytest_runtest_makereport  # noqa: E402,F401
+from oauth_issuer import Issuer  # noqa: E402
 
 # Tests of other things must not meet these limits.
 NO_LIMITS = {"auth.brute_force.failures": "10000", "hub.paths.get_quota": "", "quotas.defaults.collection_count": "1000000",
@@ -49,3 +50,15 @@ def start_world(make_node):
 @pytest.fixture
 def world(start_world):
     return start_world()
+
+
+@pytest.fixture(scope="session")
+def issuer_process():
+    with Issuer() as started:
+        yield started
+
+
+@pytest.fixture
+def issuer(issuer_process):
+    issuer_process.reset()
+    return issuer_process

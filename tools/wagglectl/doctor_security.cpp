@@ -56,6 +56,19 @@ finding examine_operators(node_api& api) {
               : "if one should not, run `wagglectl accounts settle` for it with --tenant UUID or --remove"};
 }
 
+void examine_oauth(node_api& api, std::vector<finding>& out) {
+  constexpr std::size_t error_bytes_max = 1000;
+  if (!api.get("/.well-known/oauth-protected-resource")) return;
+  const auto health = api.get("/cluster/health");
+  if (!health)
+    out.push_back(not_checked("oauth", health.error()));
+  else if (const auto error = (*health)["oauth_error"]; error.is_string())
+    out.push_back({"oauth", verdict::fault, printable(error.as_string(), error_bytes_max),
+                   "check mcp.oauth.issuer, and that the node can reach it; keys fetched earlier stay in use"});
+  else
+    out.push_back({"oauth", verdict::ok, "the node reports no failure to fetch the issuer's keys", ""});
+}
+
 }  // namespace
 
 finding not_checked(const std::string& check, const command_failure& why) {
@@ -69,6 +82,7 @@ finding not_checked(const std::string& check, const command_failure& why) {
 void examine_security(node_api& api, std::vector<finding>& out) {
   examine_unsettled_accounts(api, out);
   out.push_back(examine_operators(api));
+  examine_oauth(api, out);
 }
 
 }  // namespace waggle::ctl

@@ -146,6 +146,7 @@ result<void> node::start() {
       {"local_identity", by(&node::open_identity)},
       {"node_secrets", [this] { return encrypt_node_secrets(config_.data_dir); }},
       {"authenticator", by(&node::open_door)},
+      {"oauth", by(&node::open_oauth)},
       {"audit", by(&node::open_audit)},
       {"tenancy", by(&node::open_tenants)},
       {"backup_services", by(&node::open_backups)},
@@ -171,6 +172,7 @@ result<void> node::start() {
       children::service("warm_replicas", cluster_->warm),
       children::service("cluster_controller", cluster_->controller),
       children::service("state_comparison", cluster_->comparison),
+      children::service("oauth_keys", access_->oauth_keys),
       children::service("audit_witness", access_->witness),
       {"client_listeners", by(&node::listen), by(&node::drain)},
   });
@@ -395,7 +397,7 @@ rest::route_table node::routes() {
   qdrant::add_routes(table, state_, {front_->collection_rates});
   table.add(qdrant::snapshot_file_routes, {tenancy_->backups ? &tenancy_->backups->snapshots : nullptr});
   vectorizer::add_routes(table, {config_, state_, metrics_, front_->tenants->slow});
-  mcp::add_routes(table, {mcp_, state_.version, usage.ledgers});
+  mcp::add_routes(table, {mcp_, state_.version, usage.ledgers}, config_.mcp.oauth);
   const rest::usage_route_services metering{usage.limits, usage.writer};
   rest::add_graphql_routes(table, {state_, std::bind_front(rest::current_quotas, metering)});
   graph_front::add_routes(table, state_.version);

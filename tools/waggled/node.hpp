@@ -58,6 +58,7 @@ class node {
   hub_detector& open_detector();
   result<void> open_door();
   result<std::unique_ptr<authenticator>> hub_door();
+  result<void> open_oauth();
   result<void> open_audit();
   result<void> open_tenants();
   result<void> tell_orchestrator();

@@ -34,7 +34,7 @@ void warn_of_refused_credentials(const settings& config, hub_protocol protocol) 
   const std::string remedy =
       "For HiveHub's gateway set hub.inbound.secrets, or "
       "hub.inbound.allow_literal_true with hub.inbound.allowed_peers";
-  if (protocol == hub_protocol::sdk && !config.auth.enabled)
+  if (protocol == hub_protocol::sdk && !config.auth.enabled && config.mcp.oauth.issuer.empty())
     log_event(log_level::error, "hub", "No credential can enter this node. " + remedy + "; for keys set auth.enabled");
   else
     log_event(log_level::warn, "hub", "Service requests are refused. " + remedy);

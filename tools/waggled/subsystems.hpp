@@ -39,6 +39,7 @@
 #include "net/http/liveness_server.hpp"
 #include "net/http/server.hpp"
 #include "net/hub/hub_client.hpp"
+#include "net/identity/issuer_keys.hpp"
 #include "net/objects/bucket.hpp"
 #include "net/peers/peer_door.hpp"
 #include "net/peers/peer_lines.hpp"
@@ -112,6 +113,7 @@ struct access_subsystem {
   std::unique_ptr<local_identity> identity;  ///< null without auth.enabled
   std::unique_ptr<hub_detector> detector;    ///< null without hub.enabled
   std::unique_ptr<hub_client> hub;           ///< likewise
+  std::unique_ptr<issuer_keys> oauth_keys;   ///< null without mcp.oauth.issuer
   std::unique_ptr<authenticator> door;
   std::unique_ptr<audit_log> log;  ///< null without audit.enabled, as are the rest
   std::unique_ptr<rest::audit_trail> audit;

@@ -13,9 +13,9 @@
 
 namespace waggle {
 
-enum class principal_kind : std::uint8_t { local, hub_key, service, local_key, jwt };
+enum class principal_kind : std::uint8_t { local, hub_key, service, local_key, jwt, oauth };
 inline std::string_view to_string(principal_kind kind) {
-  constexpr std::array<std::string_view, 5> names{"local", "hub_key", "service", "local_key", "jwt"};
+  constexpr std::array<std::string_view, 6> names{"local", "hub_key", "service", "local_key", "jwt", "oauth"};
   return names[static_cast<std::size_t>(kind)];
 }
 
@@ -31,7 +31,7 @@ struct principal {
   std::optional<tenant_id> tenant;  ///< none: operator scope, acting for nobody
   bool on_behalf = false;           ///< `tenant` is not its own: it acts for it
   std::string tenant_name;
-  std::string key_id;
+  std::string key_id;  ///< of an OAuth token, its subject
   std::string key_prefix;
   rate_limits rate_limits_of_key;  ///< below the tenant's, where set
   std::shared_ptr<rate_gate> own_rate;  ///< counts this key's requests only; none: not limited

@@ -397,6 +397,9 @@ settings config::settings() const {
   s.audit.signing_key_file = text("audit.signing_key_file");
   s.mcp.enabled = flag("mcp.enabled") && flag("mcp.http.enabled") && flag("api.mcp.enabled");
   s.mcp.graph_writes = flag("mcp.graph_writes");
+  if (s.mcp.enabled)
+    s.mcp.oauth = {text("mcp.oauth.issuer"), text("mcp.oauth.resource"), text("mcp.oauth.tenant_claim"), text("mcp.oauth.scope_claim"),
+                   "waggle:" + text("mcp.oauth.requested_scope"), number("mcp.oauth.key_refresh_seconds")};
   s.mcp.require_session = flag("mcp.require_session");
   s.mcp.session_idle_seconds = number("mcp.session_idle_seconds");
   s.mcp.sessions_per_tenant_max = size("mcp.max_sessions_per_tenant");

@@ -8,6 +8,14 @@
 
 namespace waggle {
 
+struct oauth_settings {
+  std::string issuer;    ///< "" = OAuth is off
+  std::string resource;  ///< the public URL of /mcp, and the audience of tokens
+  std::string tenant_claim, scope_claim;
+  std::string requested_scope;  ///< the highest that a client is told to ask for when it signs in
+  std::int64_t key_refresh_seconds = 0;
+};
+
 struct mcp_settings {
   bool enabled = false;
   bool require_session = false;
@@ -18,6 +26,7 @@ struct mcp_settings {
   std::size_t calls_per_tenant_max = 0;  ///< at a time; like the next, in cluster mode
   rate_limits rates;                     ///< of tool calls
   std::vector<std::string> allowed_origins;
+  oauth_settings oauth;
 };
 
 struct graphql_settings {

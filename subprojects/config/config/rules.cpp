@@ -14,6 +14,7 @@
 #include "base/url.hpp"
 #include "config/config.hpp"
 #include "config/s3_credentials.hpp"
+#include "config/values.hpp"
 
 namespace waggle {
 namespace fs = std::filesystem;
@@ -41,6 +42,7 @@ class rule_checker {
     check_forwarding();
     check_proxy_protocol();
     check_mcp();
+    check_oauth();
     check_audit();
     check_bucket("backup.s3");
     check_offload();
@@ -348,6 +350,35 @@ class rule_checker {
     if (auth.set && auth.boolean != required)
       refuse("mcp.require_auth",
              required ? "can't be false with authentication" : "can't be true without auth.enabled");
+  }
+
+  void check_oauth() {
+    if (c_.text("mcp.oauth.issuer").empty()) {
+      for (const auto& key : config_keys())
+        if (key.path.starts_with("mcp.oauth.") && key.path != "mcp.oauth.issuer" && !(c_.get(key.path) == default_value(key)))
+          refuse(key.path, "needs mcp.oauth.issuer");
+      return;
+    }
+    if (!cluster_mode_ && !c_.flag("auth.enabled")) refuse("mcp.oauth.issuer", "needs auth.enabled: true or multi-tenant mode");
+    // OAuth clients sign nothing.
+    if (c_.text("hub.signing.required") == "all") refuse("hub.signing.required", "can't be all with mcp.oauth.issuer");
+    for (const auto* key : {"mcp.oauth.tenant_claim", "mcp.oauth.scope_claim"})
+      if (c_.text(key).empty()) refuse(key, "must not be empty");
+    check_oauth_url("mcp.oauth.issuer");
+    const auto& resource = c_.text("mcp.oauth.resource");
+    if (resource.empty()) return refuse("mcp.oauth.issuer", "needs mcp.oauth.resource, the URL at which clients reach /mcp");
+    check_oauth_url("mcp.oauth.resource");
+    if (const auto url = split_url(resource); url && !url->rest.ends_with("/mcp")) refuse("mcp.oauth.resource", "must end with /mcp");
+  }
+
+  /// Tokens travel to one, and the keys that they are checked with come from the other. Both are quoted in responses.
+  void check_oauth_url(const char* key) {
+    const auto& text = c_.text(key);
+    const auto url = split_url(text);
+    if (!url) return refuse(key, url.error().message);
+    if (!url->tls && !loopback(url->host)) refuse(key, "needs https:// unless it is a loopback address");
+    if (text.find_first_of("?#\"\\") != text.npos || std::ranges::any_of(text, [](unsigned char c) { return c > 127; }))
+      refuse(key, "must be ASCII, without a query, a fragment, quotes or backslashes");
   }
 
   void check_audit() {

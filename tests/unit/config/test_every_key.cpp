@@ -22,7 +22,7 @@ std::string sample_of(const key_spec& key, const scratch& dir) {
   if (path == "bolt.listen" || path == "bolt.advertise") return "127.0.0.1:15098";
   if (path == "security.proxy_protocol") return "grpc,bolt";
   if (path == "qdrant.compat_version") return "1.17.0";
-  if (path == "hub.api_url") return "https://other.example";
+  if (path == "hub.api_url" || path == "mcp.oauth.issuer") return "https://other.example";
   if (path == "mcp.allowed_origins" || path == "server.cors.allowed_origins")
     return "https://a.example,https://b.example";
   if (path.starts_with("security.") || path == "hub.inbound.allowed_peers")

@@ -41,6 +41,7 @@
 #include "storage/segment/block_cache.hpp"
 #include "storage/shard/recall_sampler.hpp"
 #include "tools/waggled/descriptor_limit.hpp"
+#include "tools/waggled/listener_options.hpp"
 #include "tools/waggled/private_files.hpp"
 #include "tools/waggled/start_checks.hpp"
 #include "tools/waggled/version.hpp"
@@ -51,39 +52,6 @@ namespace {
 std::string host_name() {
   char name[256] = {};
   return gethostname(name, sizeof name - 1) == 0 ? name : "node";
-}
-
-http_options http_options_of(const settings& config, std::string_view listener = "http") {
-  http_options options;
-  const auto& server = config.server;
-  options.host = server.host;
-  options.port = server.port;
-  options.tls = {server.tls_enabled, server.tls_cert_path, server.tls_key_path, server.tls_client_ca_path};
-  // Open loopback: a web page must not get through by a name that points here.
-  options.site.check_host = !config.cluster.enabled && !config.auth.enabled;
-  options.site.allowed_hosts = server.allowed_hosts;
-  options.site.allowed_origins = server.cors_allowed_origins;
-  options.site.mcp_origins = config.mcp.allowed_origins;
-  options.site.forwarding = config.security.forwarding;
-  options.proxy_protocol = std::ranges::count(config.security.proxy_protocol, listener) > 0;
-  options.site.ip = config.security.ip;
-  options.body_bytes_max = server.body_bytes_max;
-  options.unproven_body_bytes_max = std::max(options.unproven_body_bytes_max, server.body_bytes_max);
-  options.connections_max = server.max_connections;
-  options.streams_max = config.limits.streams_max;
-  options.request_timeout_ms = server.request_timeout_ms;
-  options.keepalive_ms = server.keepalive_seconds * 1000;
-  return options;
-}
-
-/// The same door at another address.
-http_options http_options_at(const std::string& listen, const settings& config, std::string_view listener) {
-  auto options = http_options_of(config, listener);
-  const auto colon = listen.rfind(':');
-  options.host = listen.substr(0, colon);
-  if (options.host.starts_with('[')) options.host = options.host.substr(1, options.host.size() - 2);
-  options.port = static_cast<std::uint16_t>(std::strtoul(listen.c_str() + colon + 1, nullptr, 10));
-  return options;
 }
 
 /// RocksDB has no code of its own for a lock that another process holds; this is how its text begins and ends.

@@ -98,6 +98,9 @@ def test_without_hivehub_only_an_operator_makes_a_tenant(make_node, issuer):
     assert outcome(node, token) == ACCEPTED
     run_job(root, "/hub/tenant/cleanup", {"tenant_id": tenant, "confirm": True})
     assert outcome(node, token) == SUSPENDED
+    for created in (tenant, str(uuid.uuid4())):
+        root.ok("POST", "/cluster/tenants", {"tenant_id": created, "name": f"customer-{created[:8]}"})
+        assert names(agent(node, issuer.token(tenant_id=created))) == []
 
 
 def test_usage_reaches_hivehubs_sdk(make_node, issuer):

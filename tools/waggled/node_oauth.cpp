@@ -19,8 +19,9 @@ namespace {
 /// Only an operator makes a tenant. A token can neither create one nor bring a deleted one back.
 boost::asio::awaitable<bool> is_local_tenant(const control_records& records, tenant_id tenant) {
   const auto found = records.standings.find(tenant);
-  co_return (found.version > 0 && found.standing.state != tenant_state::deleted) ||
-      has_records_of(*records.identities, tenant);
+  // An erasure removes the name, so a deleted tenant that has one was created again.
+  const bool erased = found.standing.state == tenant_state::deleted && found.standing.name.empty();
+  co_return (found.version > 0 && !erased) || has_records_of(*records.identities, tenant);
 }
 
 }  // namespace

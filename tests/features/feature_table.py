@@ -271,6 +271,14 @@ def tenant_names(tenant):
     assert tenant.deployment.operator().ok("GET", path)["name"] == (None if is_erased else name)
 
 
+def hub_account(tenant):
+    path, project = f"/hub/tenant/{tenant.id}", "77777777-7777-4777-8777-777777777777"
+    tenant.deployment.operator().ok("PUT", f"{path}/project", {"project_id": project})
+    yield
+    assert tenant.deployment.operator().ok("GET", f"{path}/project")["project_id"] == project
+    eventually_passes(lambda: tenant.deployment.operator().ok("POST", f"{path}/reconcile"))
+
+
 def transfer(tenant):
     yield
     target = Tenant(tenant.deployment, tenant.features)
@@ -388,6 +396,7 @@ FEATURES = {
     "reembedding": Feature(reembedding, ("model",)),
     "quotas": Feature(quotas, tenant_request=("PUT", "/hub/tenant/{id}/quota")),
     "tenant_names": Feature(tenant_names, tenant_request=("GET", "/cluster/tenants/{id}")),
+    "hub_account": Feature(hub_account, tenant_request=("GET", "/hub/tenant/{id}/project")),
     "erasure": Feature(erasure, tenant_request=("POST", "/hub/tenant/cleanup")),
     "tenants": Feature(tenants, tenant_request=("GET", "/cluster/tenants")),
 }

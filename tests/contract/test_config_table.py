@@ -13,7 +13,7 @@ sys.path.insert(0, str(REPOSITORY / "tools" / "docs"))
 
 from source_tables import key_specs
 
-KEYS = {spec["path"]: spec for spec in key_specs()}
+KEYS = {spec["path"].replace(".NAME.", ".pro."): spec for spec in key_specs()}
 SWITCHES_OFF = {key for key, spec in KEYS.items() if key.endswith(".enabled") and spec.get("fallback") != "true"}
 # Secrets, and keys beside a switch that is off, which promise no protection or work anyway.
 NEED_NO_SWITCH = re.compile(

@@ -19,6 +19,11 @@ def read_with_buckets(path):
     return text + "".join(f'"{s3}{key}"' for key in re.findall(r's3 \+ "(\.\w+)"', text) for s3 in ("backup.s3", "offload.s3"))
 
 
+def read_plans():
+    """One function reads the keys of every plan."""
+    return "".join(f'"plans.NAME.{key}"' for key in re.findall(r'limit\("(\w+)"\)', read("subprojects/config/config/plan_settings.cpp")))
+
+
 def members(struct_body):
     """Names declared in a struct: `type a = 0, b;`."""
     for declaration in re.findall(r"^  (?:std::)?[\w:<>:]+ ([^;()]+);", struct_body, re.M):
@@ -69,7 +74,7 @@ def test_every_key_is_read():
     rows = table.split("key_spec{")[1:]
     keys = [re.match(r'\.path = "([\w.]+)"', row)[1] for row in rows]
     assert len(keys) > 30
-    readers = "".join(map(read_with_buckets, ("subprojects/config/config/config.cpp", "subprojects/config/config/rules.cpp", "tools/waggled/providers.cpp", "tools/waggled/keeping.cpp", "tools/waggled/main.cpp")))
+    readers = "".join(map(read_with_buckets, ("subprojects/config/config/config.cpp", "subprojects/config/config/rules.cpp", "tools/waggled/providers.cpp", "tools/waggled/keeping.cpp", "tools/waggled/main.cpp"))) + read_plans()
     unread = [key for key in keys if f'"{key}"' not in readers]
     assert not unread, f"keys that nothing reads: {unread}"
 
@@ -84,5 +89,5 @@ def table_rows():
 
 def test_validating_a_key_does_not_count_as_using_it():
     readers = "".join(map(read_with_buckets, ("subprojects/config/config/config.cpp", "subprojects/config/config/operator_key.cpp", "tools/wagglectl/unlock.cpp", "tools/waggled/providers.cpp",
-                                 "tools/waggled/keeping.cpp", "tools/waggled/main.cpp")))
+                                 "tools/waggled/keeping.cpp", "tools/waggled/main.cpp"))) + read_plans()
     assert {key for key in table_rows() if f'"{key}"' not in readers} == STARTUP_CHECKS

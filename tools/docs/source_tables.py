@@ -121,7 +121,7 @@ def key_type(spec: dict[str, str], source: str) -> str:
         lowest = evaluate(spec.get("min", "0"), source)
         highest = spec.get("max", "any")
         bounds = f"≥ {lowest:,}" if highest == "any" else f"{lowest:,} to {evaluate(highest, source):,}"
-        return f"{bounds} {spec.get('unit', '')}".strip()
+        return f"{bounds} {spec.get('unit', '')}".strip() + (", `unlimited`" if "unlimited" in spec else "")
     length = f", ≥ {spec['secret_bytes_min']} bytes" if "secret_bytes_min" in spec else ""
     return kind.replace("_", " ") + length
 

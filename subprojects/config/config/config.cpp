@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cassert>
+#include <set>
 #include <stdexcept>
 #include <tuple>
 
@@ -47,7 +48,7 @@ class config_loader {
   explicit config_loader(const config_sources& sources) : sources_(sources) {}
 
   config::load_result run() {
-    for (const auto& key : config_keys()) made_.entries_[key.path] = {default_value(key), {}};
+    for (const auto& key : config_keys()) made_.entries_[std::string(key.path)] = {default_value(key), {}};
     auto file = read_file_layer(sources_);
     take(file);
     auto environment = read_environment_layer(sources_);
@@ -58,11 +59,11 @@ class config_loader {
     judge_vectorizer_keys(file.vectorizer_only);
     expand_paths();
     replace_data_dir();
-    for (auto& [path, value] : qdrant_defaults(made_)) made_.entries_[path].value = std::move(value);
-    for (auto& [path, value] : allowlist_defaults(made_)) made_.entries_[path].value = std::move(value);
+    for (auto& [path, value] : qdrant_defaults(made_)) made_.entries_[std::string(path)].value = std::move(value);
+    for (auto& [path, value] : allowlist_defaults(made_)) made_.entries_[std::string(path)].value = std::move(value);
     if (!sources_.partial)
       for (const auto& [key, needs] : settings_without_switch(made_))
-        problems_.push_back(problem_with(*key, "needs " + std::string(needs) + "; switch that on, or remove this setting"));
+        problems_.push_back(problem_with(key, "needs " + std::string(needs) + "; switch that on, or remove this setting"));
     check_hub_switch();
     check_config_rules(made_, problems_);
     if (problems_.empty()) return std::move(made_);
@@ -101,7 +102,13 @@ class config_loader {
     return read_value(*a.key, w);
   }
 
+  /// An entry has all keys of its map.
+  void add_entry(const map_path& entry) {
+    for (const auto& key : keys_of_entry(entry)) made_.entries_.try_emplace(key.path, config::entry{default_value(*key.spec), {}});
+  }
+
   void take(layer_reading& layer) {
+    for (const auto& entry : layer.map_entries) add_entry(*split_map_path(entry));
     problems_.insert(problems_.end(), layer.problems.begin(), layer.problems.end());
     std::map<std::string_view, std::pair<const assignment*, config_value>> seen;
     for (const auto& a : layer.assignments) {
@@ -110,7 +117,10 @@ class config_loader {
         problems_.push_back(problem_at(a, value.error().message));
         continue;
       }
-      const auto [it, fresh] = seen.emplace(a.key->path, std::pair{&a, *value});
+      const auto in_map = split_map_path(a.path);
+      if (in_map) add_entry(*in_map);
+      const std::string_view path = in_map ? a.path : a.key->path;
+      const auto [it, fresh] = seen.emplace(path, std::pair{&a, *value});
       if (!fresh && !(it->second.second == *value)) {
         const auto& first = *it->second.first;
         if (a.origin.layer == config_layer::file && first.path == a.path) continue;  // reported: it is set twice
@@ -118,7 +128,7 @@ class config_loader {
             a, "is the same key as " + first.path + " (" + place_of(first.origin) + ") but has a different value"));
         continue;
       }
-      made_.entries_[a.key->path] = {std::move(*value), a.origin};
+      made_.entries_[std::string(path)] = {std::move(*value), a.origin};
     }
   }
 
@@ -130,16 +140,16 @@ class config_loader {
     }
   }
 
-  config_problem problem_with(const key_spec& key, std::string message) const {
-    const auto& origin = made_.origin(key.path);
+  config_problem problem_with(std::string_view path, std::string message) const {
+    const auto& origin = made_.origin(path);
     return {origin.layer == config_layer::file ? origin.place : std::string(to_string(origin.layer)), origin.line,
-            std::string(key.path), std::move(message)};
+            std::string(path), std::move(message)};
   }
 
   void expand_paths() {
-    for (const auto& key : config_keys()) {
-      auto& path = made_.entries_[key.path].value.text;
-      if (!holds_path(key) || !path.starts_with('~')) continue;
+    for (const auto& [key, spec] : made_.keys()) {
+      auto& path = made_.entries_[key].value.text;
+      if (!holds_path(*spec) || !path.starts_with('~')) continue;
       const auto expanded = expand_home(path, sources_.environment);
       if (!expanded)
         made_.warnings_.push_back(problem_with(key, expanded.error().message));
@@ -193,6 +203,21 @@ std::int64_t config::number(std::string_view path) const { return at(path).value
 const std::string& config::text(std::string_view path) const { return at(path).value.text; }
 const std::vector<std::string>& config::list(std::string_view path) const { return at(path).value.list; }
 const config_origin& config::origin(std::string_view path) const { return at(path).origin; }
+
+std::vector<named_key> config::keys() const {
+  std::vector<named_key> all;
+  for (const auto& key : config_keys()) all.push_back({std::string(key.path), &key});
+  for (const auto& [path, unused] : entries_)
+    if (const auto* key = find_map_key(path)) all.push_back({path, key});
+  return all;
+}
+
+std::vector<std::string> config::names_in(std::string_view map) const {
+  std::set<std::string> names;
+  for (const auto& [path, unused] : entries_)
+    if (const auto in_map = split_map_path(path); in_map && in_map->map == map) names.emplace(in_map->name);
+  return {names.begin(), names.end()};
+}
 
 namespace {
 /// What the rules have let through parses.
@@ -323,6 +348,8 @@ settings config::settings() const {
   s.inbound.secrets = list("hub.inbound.secrets");
   s.inbound.allow_literal_true = flag("hub.inbound.allow_literal_true");
   s.inbound.allowed_peers = networks_of(list("hub.inbound.allowed_peers"));
+  s.inbound.allow_user_header = flag("hub.inbound.allow_user_header");
+  s.inbound.allow_key_creation = flag("hub.inbound.allow_key_creation");
   s.inbound.signing_secrets = list("hub.signing.secrets");
   s.inbound.every_request_signed = text("hub.signing.required") == "all";
   s.inbound.accept_unsigned = flag("hub.signing.accept_unsigned");
@@ -362,6 +389,7 @@ settings config::settings() const {
   s.quotas.relationships = limit("quotas.defaults.relationship_count", std::nullopt);
   s.quotas.graph_bytes = limit("quotas.defaults.graph_storage_bytes", std::nullopt);
   s.quotas.retry_after_seconds = whole("quotas.retry_after_seconds");
+  s.plans = plans_of(*this);
   s.backup.enabled = flag("backup.enabled");
   s.backup.directory = text("backup.backup_dir");
   s.backup.per_user_max = size("backup.max_backups_per_user");
@@ -432,12 +460,13 @@ cluster_backup_settings cluster_backups_of(const config& from) {
 
 std::string config::dump() const {
   std::string out;
-  for (const auto& key : config_keys()) {
-    const auto& [value, origin] = at(key.path);
+  for (const auto& [path, spec] : keys()) {
+    const auto& key = *spec;
+    const auto& [value, origin] = at(path);
     const bool secret = key.kind == value_kind::secret || key.kind == value_kind::secret_list;
     // A masked secret must not be loadable as a secret.
     if (secret && (!value.text.empty() || !value.list.empty())) out += "# ";
-    out.append(key.path).append(": ").append(format_value(key, value));
+    out.append(path).append(": ").append(format_value(key, value));
     if (!key.unit.empty() && value.set)
       out.append("  # ").append(key.unit).append(",");
     else
@@ -447,19 +476,6 @@ std::string config::dump() const {
     out += '\n';
   }
   return out;
-}
-
-void config::take_reloadable(const config& fresh) {
-  for (const auto& key : config_keys())
-    if (key.reload) entries_[key.path] = fresh.at(key.path);
-}
-
-config_difference compare(const config& running, const config& fresh) {
-  config_difference d;
-  for (const auto& key : config_keys())
-    if (!(running.get(key.path) == fresh.get(key.path)))
-      (key.reload ? d.reloadable : d.restart_required).emplace_back(key.path);
-  return d;
 }
 
 std::string mode_of(const settings& config) {

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "config/keys.hpp"
+#include "config/map_keys.hpp"
 #include "config/settings.hpp"
 #include "config/types.hpp"
 
@@ -39,6 +40,10 @@ class config {
   const std::string& text(std::string_view path) const;
   const std::vector<std::string>& list(std::string_view path) const;
   const config_origin& origin(std::string_view path) const;
+  /// Those of the table, then those of every entry of a map.
+  std::vector<named_key> keys() const;
+  /// The names of a map's entries.
+  std::vector<std::string> names_in(std::string_view map) const;
 
   /// Takes over from `fresh` what a reload may change.
   void take_reloadable(const config& fresh);
@@ -57,7 +62,7 @@ class config {
     config_origin origin;
   };
   const entry& at(std::string_view path) const;
-  std::map<std::string_view, entry> entries_;  ///< by canonical path
+  std::map<std::string, entry, std::less<>> entries_;  ///< by canonical path
   std::vector<config_problem> warnings_;
 };
 

@@ -8,6 +8,7 @@
 
 #include "config/home_path.hpp"
 #include "config/layers.hpp"
+#include "config/map_keys.hpp"
 #include "config/raw_tree.hpp"
 
 namespace waggle {
@@ -119,6 +120,7 @@ class file_reader {
       return assign(path, *spec, secret != nullptr, value, key.line, file);
     }
     if (!spec && is_config_section(path)) {
+      if (split_map_path(path)) out_.map_entries.push_back(path);
       if (value.kind == raw_value::shape::map) return read_map(value, path, file);
       if (value.kind == raw_value::shape::null) return;  // "hub:" with everything below commented out
       return complain(file, key.line, path, "is a section: it takes keys, not a value");

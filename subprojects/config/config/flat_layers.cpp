@@ -6,6 +6,7 @@
 #include <set>
 
 #include "config/layers.hpp"
+#include "config/map_keys.hpp"
 
 extern char** environ;
 
@@ -105,7 +106,11 @@ layer_reading read_environment_layer(const config_sources& sources) {
           make_assignment(*target.key, target.path, target.secret_file, text, {config_layer::environment, name, 0}));
     }
     if (first != end || !name.starts_with("WAGGLE_") || is_for_others(name)) continue;
-    out.problems.push_back({"environment", 0, name, unknown_key_message(path_of_variable(name), true)});
+    const auto path = path_of_variable(name);
+    if (const auto* key = find_map_key(path))
+      out.assignments.push_back(make_assignment(*key, path, false, text, {config_layer::environment, name, 0}));
+    else
+      out.problems.push_back({"environment", 0, name, unknown_key_message(path, true)});
   }
   return out;
 }

@@ -82,6 +82,8 @@ constexpr std::array table{
              .secret_bytes_min = 32},
     key_spec{.path = "hub.inbound.allow_literal_true", .kind = boolean, .fallback = "false"},
     key_spec{.path = "hub.inbound.allowed_peers", .kind = text_list},
+    key_spec{.path = "hub.inbound.allow_user_header", .kind = boolean, .fallback = "false"},
+    key_spec{.path = "hub.inbound.allow_key_creation", .kind = boolean, .fallback = "false"},
     key_spec{.path = "hub.signing.secrets", .kind = secret_list, .env = "HIVEHUB_SIGNING_SECRET",
              .secret_bytes_min = 24},  // 16 bytes in base64
     key_spec{.path = "hub.signing.required", .kind = choice, .fallback = "service", .choices = "service|all"},
@@ -326,9 +328,34 @@ constexpr std::array table{
     key_spec{.path = "audit.signing_key_file", .nullable = true},
     key_spec{.path = "compat.vectorizer_config", .kind = boolean, .fallback = "false"},
 };
+
+// NAME stands for each entry of the map.
+constexpr std::array map_table{
+    key_spec{.path = "plans.NAME.collection_count", .kind = integer, .reload = true, .nullable = true,
+             .unlimited = true},
+    key_spec{.path = "plans.NAME.vector_count", .kind = integer, .reload = true, .nullable = true,
+             .unlimited = true},
+    key_spec{.path = "plans.NAME.storage_bytes", .kind = size, .unit = "B", .reload = true, .nullable = true,
+             .unlimited = true},
+    key_spec{.path = "plans.NAME.node_count", .kind = integer, .reload = true, .nullable = true,
+             .unlimited = true},
+    key_spec{.path = "plans.NAME.relationship_count", .kind = integer, .reload = true, .nullable = true,
+             .unlimited = true},
+    key_spec{.path = "plans.NAME.graph_storage_bytes", .kind = size, .unit = "B", .reload = true, .nullable = true,
+             .unlimited = true},
+    key_spec{.path = "plans.NAME.requests_per_month", .kind = integer, .reload = true, .nullable = true,
+             .unlimited = true},
+    key_spec{.path = "plans.NAME.requests_per_minute", .kind = integer, .min = 1, .reload = true, .nullable = true,
+             .unlimited = true},
+    key_spec{.path = "plans.NAME.requests_per_hour", .kind = integer, .min = 1, .reload = true, .nullable = true,
+             .unlimited = true},
+    key_spec{.path = "plans.NAME.requests_per_day", .kind = integer, .min = 1, .reload = true, .nullable = true,
+             .unlimited = true},
+};
 // clang-format on
 }  // namespace
 
 std::span<const key_spec> config_keys() { return table; }
+std::span<const key_spec> config_map_keys() { return map_table; }
 
 }  // namespace waggle

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "base/nearest_name.hpp"
+#include "config/map_keys.hpp"
 
 namespace waggle {
 namespace {
@@ -24,6 +25,7 @@ struct key_index {
       by_path.emplace(key.alias, &key);
       add_name(std::string(key.alias));
     }
+    for (const auto& key : config_map_keys()) names.emplace(split_map_path(key.path)->map);
   }
   void add_name(std::string name) {
     for (auto dot = name.find('.'); dot != std::string::npos; dot = name.find('.', dot + 1)) {
@@ -47,7 +49,7 @@ std::string_view last_part(std::string_view path) {
 
 const key_spec* find_config_key(std::string_view path) {
   const auto it = index().by_path.find(path);
-  return it == index().by_path.end() ? nullptr : it->second;
+  return it == index().by_path.end() ? find_map_key(path) : it->second;
 }
 
 bool holds_path(const key_spec& key) {
@@ -55,7 +57,10 @@ bool holds_path(const key_spec& key) {
   return key.kind == value_kind::text && (word == "dir" || word == "file" || word == "path");
 }
 
-bool is_config_section(std::string_view path) { return index().sections.contains(path); }
+bool is_config_section(std::string_view path) {
+  if (const auto in_map = split_map_path(path)) return path == in_map->entry() && is_entry_name(in_map->name);
+  return index().sections.contains(path) || is_config_map(path);
+}
 
 const key_spec* find_secret_of_file(std::string_view path) {
   if (!path.ends_with("_file")) return nullptr;
@@ -70,6 +75,9 @@ std::string nearest_config_path(std::string_view path) {
   std::size_t best_distance = near + 1;
   for (const auto& name : index().names)
     if (const auto d = edit_distance(path, name); d < best_distance) best = name, best_distance = d;
+  if (const auto in_map = split_map_path(path))
+    for (const auto& key : keys_of_entry(*in_map))
+      if (const auto d = edit_distance(path, key.path); d < best_distance) best = key.path, best_distance = d;
   // "port" is two edits from "bolt", but means server.port.
   const bool is_bare = path.find('.') == std::string_view::npos;
   if (!best.empty() && (!is_bare || best_distance < 2)) return best;
@@ -81,6 +89,8 @@ std::string nearest_config_path(std::string_view path) {
 }
 
 std::string unknown_key_message(std::string_view path, bool as_variable) {
+  if (const auto in_map = split_map_path(path); in_map && !is_entry_name(in_map->name))
+    return "'" + std::string(in_map->name) + "' cannot be an entry of " + std::string(in_map->map) + ": " + std::string(entry_name_rule);
   const std::string removal = "remove it, and see the changelog's upgrade steps if an earlier release accepted it";
   const auto near = nearest_config_path(path);
   if (near.empty()) return "unknown key; " + removal;

@@ -25,11 +25,14 @@ struct key_spec {
   bool nullable = false;  ///< null is a value: off, unlimited, or derived
   /// Smallest number of bytes of a secret (of each, in a list).
   int secret_bytes_min = 1;
+  bool unlimited = false;  ///< a number may also be the word `unlimited`
 };
 
 /// In the order of the contract.
 std::span<const key_spec> config_keys();
-/// By path or alias; nullptr when unknown.
+/// The keys that each entry of a map has (map_keys.hpp).
+std::span<const key_spec> config_map_keys();
+/// By path or alias, also in a map's entry; nullptr when unknown.
 const key_spec* find_config_key(std::string_view path);
 /// True when the value is a file or a directory. The name of the key tells.
 bool holds_path(const key_spec& key);

@@ -20,6 +20,7 @@ struct assignment {
 
 struct layer_reading {
   std::vector<assignment> assignments;
+  std::vector<std::string> map_entries;  ///< such as "plans.free", which may be written without any key
   std::vector<config_problem> problems;
   /// Unknown here, but known from Vectorizer: problems, or warnings under compat.vectorizer_config.
   std::vector<config_problem> vectorizer_only;

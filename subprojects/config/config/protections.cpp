@@ -10,6 +10,8 @@ namespace {
 
 bool is_multi_tenant(const config& c) { return c.flag("hub.enabled") || c.flag("cluster.enabled"); }
 
+bool uses_hub(const config& c) { return is_multi_tenant(c) && c.text("cluster.trust") == "hub"; }
+
 bool authenticates(const config& c) { return c.flag("auth.enabled") || is_multi_tenant(c); }
 
 bool keeps_audit_log(const config& c) {
@@ -42,6 +44,7 @@ constexpr auto protections = std::to_array<protection>({
     {"hub.entitlement.", "hub.enabled", authenticates},
     {"mcp.rate_limits.", "multi-tenant mode", is_multi_tenant},
     {"rate_limiting.default_", "multi-tenant mode", is_multi_tenant},
+    {"plans.", "HiveHub, which names each tenant's plan", uses_hub},
 });
 
 /// Whether a value asks for something that the default does not give.
@@ -74,13 +77,13 @@ std::map<std::string_view, config_value> allowlist_defaults(const config& merged
 
 std::vector<idle_setting> settings_without_switch(const config& merged) {
   std::vector<idle_setting> idle;
-  for (const auto& key : config_keys()) {
-    if (merged.origin(key.path).layer == config_layer::standard || !asks_for_something(key, merged.get(key.path)))
+  for (const auto& key : merged.keys()) {
+    if (merged.origin(key.path).layer == config_layer::standard || !asks_for_something(*key.spec, merged.get(key.path)))
       continue;
     const auto* row =
         std::ranges::find_if(protections, [&key](const protection& one) { return key.path.starts_with(one.prefix); });
     if (row == protections.end()) continue;
-    if (!(row->is_on != nullptr ? row->is_on(merged) : merged.flag(row->needs))) idle.push_back({&key, row->needs});
+    if (!(row->is_on != nullptr ? row->is_on(merged) : merged.flag(row->needs))) idle.push_back({key.path, row->needs});
   }
   return idle;
 }

@@ -1,6 +1,7 @@
 #pragma once
 // A protection that is configured is in force: its settings need its switch, and an allowlist denies all others. Pure.
 #include <map>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -12,7 +13,7 @@ namespace waggle {
 std::map<std::string_view, config_value> allowlist_defaults(const config& merged);
 
 struct idle_setting {
-  const key_spec* key;
+  std::string path;
   std::string_view needs;  ///< what would put it in force
 };
 /// The settings of protections that are switched off.

@@ -239,6 +239,8 @@ class rule_checker {
   void check_hub_trust() {
     if (c_.flag("hub.inbound.allow_literal_true") && c_.list("hub.inbound.allowed_peers").empty())
       refuse("hub.inbound.allow_literal_true", "needs hub.inbound.allowed_peers");
+    if (c_.flag("hub.inbound.allow_user_header") && !c_.flag("hub.inbound.allow_literal_true") && c_.list("hub.signing.secrets").empty())
+      refuse("hub.inbound.allow_user_header", "needs a proof: hub.inbound.allow_literal_true or hub.signing.secrets");
     const auto url = split_url(c_.text("hub.api_url"));
     if (!url) return refuse("hub.api_url", url.error().message);
     if (!url->tls && !c_.flag("hub.allow_plain_http") && !loopback(url->host))

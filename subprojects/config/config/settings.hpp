@@ -14,6 +14,7 @@
 #include "config/collection_defaults.hpp"
 #include "config/entitlement_settings.hpp"
 #include "config/hub_protocol.hpp"
+#include "config/plan_settings.hpp"
 #include "config/protocol_settings.hpp"
 #include "config/request_settings.hpp"
 
@@ -98,6 +99,8 @@ struct hub_settings {
 struct inbound_settings {
   std::vector<std::string> secrets;
   bool allow_literal_true = false;
+  bool allow_user_header = false;   ///< x-hivehub-user-id alone stands for `x-hivehub-service: true`
+  bool allow_key_creation = false;  ///< and whatever else yields a credential
   ip_networks allowed_peers;  ///< empty: any peer
   std::vector<std::string> signing_secrets;  ///< base64
   bool every_request_signed = false;
@@ -194,6 +197,7 @@ struct settings {
   auth_settings auth;
   rate_limits rate_limiting;
   quota_settings quotas;
+  plan_table plans;
   backup_settings backup;
   security_settings security;
   audit_settings audit;

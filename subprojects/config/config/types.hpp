@@ -47,6 +47,7 @@ enum class value_kind : std::uint8_t { boolean, integer, size, duration, text, c
 struct config_value {
   bool set = false;  ///< false = null: no value
   bool boolean = false;
+  bool unlimited = false;  ///< in place of `integer`
   std::int64_t integer = 0;
   std::string text;
   std::vector<std::string> list;

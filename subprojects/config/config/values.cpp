@@ -74,6 +74,7 @@ result<config_value> read_boolean(const written_value& w) {
 }
 
 result<config_value> read_number(const key_spec& key, const written_value& w) {
+  if (key.unlimited && w.text == "unlimited") return config_value{.set = true, .unlimited = true};
   if (w.typed) return wrong("must be a number, not the text \"" + w.text + "\"");
   const auto n = key.kind == value_kind::size       ? read_measure(w.text, size_units, key.unit, "KiB, MiB or GiB")
                  : key.kind == value_kind::duration ? read_measure(w.text, time_units, key.unit, "ms, s, m, h or d")
@@ -252,6 +253,7 @@ result<std::string> read_secret_file(const std::string& path) {
 
 std::string format_value(const key_spec& key, const config_value& value) {
   if (!value.set) return "null";
+  if (value.unlimited) return "unlimited";
   std::string out;
   switch (key.kind) {
     case value_kind::boolean: return value.boolean ? "true" : "false";

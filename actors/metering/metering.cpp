@@ -3,7 +3,7 @@
 namespace waggle {
 
 metering::metering(const parts& with)
-    : limits(with.config, with.overrides, with.node.accounts, with.roll, with.node.time),
+    : limits(with.config, with.overrides, with.hub_plans, with.node.accounts, with.roll, with.node.time),
       ledgers({with.node.rt, with.node.time, with.book.groups(), limits, with.node.accounts, with.roll, meter,
                with.move_epoch}),
       writer(with.node.rt, with.book, meter, ledgers, with.node.accounts, with.config.tenancy.idle_hibernate_seconds),

@@ -17,6 +17,7 @@ class metering {
     node_records& records;
     tenant_roll& roll;
     const override_source& overrides;
+    plan_registry& hub_plans;
     const settings& config;
     metric_registry& metrics;
     decltype(ledger_services::move_epoch) move_epoch;

@@ -1,6 +1,7 @@
 #pragma once
 // What a tenant may have and how fast it may ask. Pure; any thread.
 #include <limits>
+#include <string>
 #include <string_view>
 
 #include "auth/rate_windows.hpp"
@@ -20,6 +21,7 @@ struct tenant_limits {
   limits_origin origin = limits_origin::defaults;
   std::int64_t updated_ms = 0;  ///< when the hub said so; 0: it never did
   std::int64_t valid_until_ms = std::numeric_limits<std::int64_t>::max();  ///< then time alone may change them
+  std::string plan = {};  ///< its name, whether configured or not; empty: none
 };
 
 /// Limits that an operator has set: the lower of these and the hub's holds. Absent, or 0 for rates: not set here.

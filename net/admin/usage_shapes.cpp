@@ -62,6 +62,7 @@ quota_sections quota_sections_of(const tenant_limits& limits, const tenant_recor
   const auto& quota = limits.quota;
   const auto& now = account.now;
   quota_sections text;
+  text.plan = limits.plan;
   json_writer storage(text.storage), vectors(text.vectors), collections(text.collections), graph(text.graph), rates(text.rate_limits);
   write_limit(storage.begin_object(), quota.bytes, now.bytes);
   storage.member("usage_percent", usage_percent(now.bytes, quota.bytes));
@@ -86,7 +87,12 @@ void write_quota(json_writer& w, const tenant_id& tenant, const tenant_limits& l
                  std::int64_t now_unix_ms) {
   const auto& quota = limits.quota;
   const auto sections = quota_sections_of(limits, account);
-  w.begin_object().member("tenant_id", to_string(tenant)).member_raw("storage", sections.storage);
+  w.begin_object().member("tenant_id", to_string(tenant)).key("plan");
+  if (limits.plan.empty())
+    w.null();
+  else
+    w.value(limits.plan);
+  w.member_raw("storage", sections.storage);
   w.member_raw("vectors", sections.vectors).member_raw("collections", sections.collections);
   w.member_raw("graph", sections.graph).member_raw("rate_limits", sections.rate_limits).key("monthly").begin_object();
   write_limit(w, quota.requests_per_month, account.month == utc_month(now_unix_ms) ? account.month_requests : 0);

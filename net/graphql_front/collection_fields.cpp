@@ -71,6 +71,7 @@ graphql::output quota_value(const quota_sections& sections) {
   value.set("collections", json{sections.collections}).set("vectors", json{sections.vectors});
   value.set("storage", json{sections.storage}).set("graph", json{sections.graph});
   value.set("rateLimits", json{sections.rate_limits});
+  value.set("plan", sections.plan.empty() ? graphql::output() : graphql::output(sections.plan));
   return value;
 }
 

@@ -58,7 +58,7 @@ type GqlStats {
   "Null for tenants" memoryUsageBytes: Float
 }
 "The caller's quotas and their use"
-type GqlQuota { collections: JSON vectors: JSON storage: JSON graph: JSON rateLimits: JSON }
+type GqlQuota { plan: String collections: JSON vectors: JSON storage: JSON graph: JSON rateLimits: JSON }
 "The result of a mutation"
 type MutationResult { success: Boolean! message: String "Number of objects changed" affectedCount: Int }
 

@@ -9,6 +9,7 @@
 #include "base/log.hpp"
 #include "base/text_out.hpp"
 #include "base/uuid.hpp"
+#include "net/hub/hub_plan.hpp"
 
 namespace waggle {
 namespace {
@@ -208,6 +209,7 @@ boost::asio::awaitable<result<hub_verdict<principal_ptr>>> hub_client::validate(
   hub_line::reader read = [&](const http_client_reply& reply) -> result<void> {
     said = read_key_answer(reply.status, reply.body, prefix_of_key(key));
     if (!said) return said.error();
+    if (said->value && said->value->tenant) note_plan(*said->value->tenant, read_plan(reply.body));
     return {};
   };
   const auto called = co_await key_line_.call(std::move(request), std::move(read), std::move(how));
@@ -267,6 +269,14 @@ void hub_client::forget_keys_of(const tenant_id& user) {
 void hub_client::forget_quota(const tenant_id& user) {
   quotas_.forget_if([&](const tenant_id& known, const hub_quota&) { return known == user; });
   ++quota_version_;
+  if (!plans_ || !plans_->has_plans()) return;
+  // These answers may be the ones that name the plan. A suspension is not forgotten.
+  forget_keys_of(user);
+  users_.forget_if([&](const tenant_id& known, bool active) { return known == user && active; });
+}
+
+void hub_client::note_plan(const tenant_id& user, const std::optional<std::string>& plan) {
+  if (plans_ && plan) plans_->note_plan(user, *plan);
 }
 
 bool hub_client::is_announced_inactive(const tenant_id& user) {
@@ -307,6 +317,7 @@ boost::asio::awaitable<result<hub_verdict<bool>>> hub_client::look_up(const tena
   hub_line::reader read = [&](const http_client_reply& reply) -> result<void> {
     said = read_user_answer(reply.status, reply.body, user, !statuses_.is_inactive(user) && !known_inactive(user));
     if (!said) return said.error();
+    if (!said->refusal) note_plan(user, read_plan(reply.body));
     return {};
   };
   hub_call how{"", trace};
@@ -354,8 +365,10 @@ boost::asio::awaitable<result<hub_verdict<hub_quota>>> hub_client::look_up_quota
     const auto given = co_await sdk_.vector_quota(user, last, trace);
     if (!given) co_return given.error();
     auto limits = given->value_or(hub_quota{});
+    note_plan(user, limits.plan);
     quotas_.offer(user, dated(limits));
     if (*given) co_await sdk_.add_graph_quota(user, limits, trace);
+    if (*given && plans_) plans_->note_limits(user, limits);
     co_return hub_verdict<hub_quota>{dated(limits), std::nullopt};
   }
   auto url = url_of(with_user(get_quota_path_, user));
@@ -368,6 +381,8 @@ boost::asio::awaitable<result<hub_verdict<hub_quota>>> hub_client::look_up_quota
     said = read_quota_answer(reply.status, reply.body);
     if (!said) return said.error();
     said->value = dated(said->value);
+    note_plan(user, read_plan(reply.body));
+    if (plans_) plans_->note_limits(user, said->value);
     return {};
   };
   hub_call how{"", trace};

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "actors/protocol/hub_api.hpp"
+#include "actors/protocol/plan_memory.hpp"
 #include "net/hub/hub_detector.hpp"
 #include "net/hub/hub_line.hpp"
 #include "net/hub/hub_question.hpp"
@@ -52,6 +53,9 @@ class hub_client final : public hub_api {
     return protocol() != hub_protocol::unknown && !key_line_.open() && !user_line_.open() && !quota_line_.open() && !check_line_.open();
   }
 
+  /// Before the first call.
+  void tell_plans_to(plan_memory& plans) { plans_ = &plans; }
+
   reply<hub_quota> quota(tenant_id user, std::string_view trace) override;
   std::optional<hub_quota> known_quota(const tenant_id& user) override;
   boost::asio::awaitable<std::optional<growth_opinion>> check_quota(tenant_id user, std::string_view operation,
@@ -84,6 +88,7 @@ class hub_client final : public hub_api {
   boost::asio::awaitable<result<hub_verdict<bool>>> look_up(const tenant_id& user, const std::string& trace);
   boost::asio::awaitable<result<hub_verdict<hub_quota>>> look_up_quota(const tenant_id& user, const std::string& trace);
   hub_quota dated(hub_quota said) const;
+  void note_plan(const tenant_id& user, const std::optional<std::string>& plan);
   result<principal_ptr> unless_expired(principal_ptr who) const;
   bool is_announced_inactive(const tenant_id& user);
   using quota_answer = hub_question<tenant_id, hub_quota>::known_answer;
@@ -93,6 +98,7 @@ class hub_client final : public hub_api {
   hub_detector& detector_;
   const clock& time_;
   status_memory& statuses_;
+  plan_memory* plans_ = nullptr;
   http_client_url validate_key_url_;
   std::string get_user_path_;      ///< "": not asked
   std::string get_quota_path_;     ///< likewise

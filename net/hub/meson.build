@@ -1,6 +1,6 @@
 # What is said to HiveHub and remembered needs no network: a library of its own, for tests.
 hub_cores_lib = static_library('waggle_hub_cores',
-  custom_target(kwargs: core_unit, output: 'hub_cores.unity.cpp', input: ['hub_probe.cpp',
+  custom_target(kwargs: core_unit, output: 'hub_cores.unity.cpp', input: ['hub_plan.cpp', 'hub_probe.cpp',
     'circuit_breaker.cpp', 'hub_access_keys.cpp', 'hub_wire.cpp', 'item_breakers.cpp', 'sdk_claims.cpp',
     'sdk_graph_usage.cpp', 'sdk_increments.cpp', 'sdk_usage_plan.cpp', 'sdk_vector_limit.cpp', 'sdk_wire.cpp']),
   include_directories: root_inc,

@@ -132,6 +132,7 @@ client::reply<std::optional<hub_quota>> client::vector_quota(tenant_id user, con
   const auto meanings = co_await memory_->meanings();
   auto limits = last.value_or(hub_quota{});
   limits.collections = {true, listed->limit};
+  limits.plan = listed->plan;
   if (allowed) limits.points = limits.collection_points = {};
   if (allowed && *allowed) set_vector_limits(limits, **allowed, *listed, meanings.vector_limit);
   co_return std::optional(limits);

@@ -7,6 +7,7 @@
 #include "base/json.hpp"
 #include "base/text_out.hpp"
 #include "base/uuid.hpp"
+#include "net/hub/hub_plan.hpp"
 #include "net/hub/hub_wire.hpp"
 
 namespace waggle::hub_sdk {
@@ -128,6 +129,7 @@ result<collection_list> read_collections(std::string_view body, const tenant_id&
   collection_list list;
   if (!is_about(root, user) || !root["collections"].is_array() || !root["collection_limit"].get_uint64(list.limit))
     return unexpected("UserCollectionsResponse");
+  list.plan = read_plan(body);
   const auto prefix = "user_" + to_string(user) + ":";
   for (const auto item : root["collections"].as_array()) {
     const json_value from(item);

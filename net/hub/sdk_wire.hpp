@@ -42,6 +42,7 @@ struct vector_allowance {
 struct collection_list {
   std::vector<registration> collections;  ///< sorted by ID
   std::uint64_t limit = 0;
+  std::optional<std::string> plan;
 };
 
 std::vector<std::pair<std::string, std::string>> headers(std::string_view service_key);

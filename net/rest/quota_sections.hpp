@@ -7,6 +7,7 @@ namespace waggle::rest {
 /// A JSON object for each kind of quota.
 struct quota_sections {
   std::string storage, vectors, collections, graph, rate_limits;
+  std::string plan;  ///< its name, not JSON; empty: none
 };
 
 }  // namespace waggle::rest

@@ -89,7 +89,7 @@ constexpr named_schema named[] = {
     // tenants
     {"Limit", "{limit: integer | null, used: integer, remaining: integer | null}"},
     {"TenantProject", "{tenant_id: string, project_id: string | null, observed_project_id: string | null}"},
-    {"Quota", "{tenant_id: string, storage: Limit, vectors: Limit, collections: Limit, graph: {nodes: Limit, relationships: Limit, storage: Limit},"
+    {"Quota", "{tenant_id: string, plan: string | null, storage: Limit, vectors: Limit, collections: Limit, graph: {nodes: Limit, relationships: Limit, storage: Limit},"
               " rate_limits: object, monthly: Limit, source: string, updated_at: string | null}"},
     {"TenantTiers", "{tenant_id: string, done?: boolean, collections: [{name: string, tier: \"disk\" | \"bucket\", vectors: integer, storage_bytes: integer, object_bytes: integer, reason?: string}]}"},
     {"TenantLimits", "{vector_count|VectorCount|max_vectors?: integer | null, collection_count|CollectionCount|max_collections?: integer | null,"

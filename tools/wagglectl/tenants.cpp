@@ -22,7 +22,8 @@ std::string shown_bytes(json_value value) {
 
 void print_quota(std::ostream& out, json_value quota) {
   const auto rates = quota["rate_limits"];
-  print_pairs(out, {{"collections", shown(quota["collections"]["limit"])},
+  print_pairs(out, {{"plan", shown(quota["plan"])},
+                    {"collections", shown(quota["collections"]["limit"])},
                     {"vectors", shown(quota["vectors"]["limit"])},
                     {"storage", shown_bytes(quota["storage"]["limit"])},
                     {"graph nodes", shown(quota["graph"]["nodes"]["limit"])},

@@ -267,7 +267,7 @@ result<void> node::start_actors() {
     data_->roll = std::make_unique<cluster_roll>(*runtime_, *kv_, clock_, *groups_, *cluster_->rpc);
   else
     data_->roll = std::make_unique<tenant_roll>(*runtime_, *kv_, clock_);
-  metering::parts metered{*services_, *data_->entries, *data_->records, *data_->roll, known_.standings, config_, metrics_};
+  metering::parts metered{*services_, *data_->entries, *data_->records, *data_->roll, known_.standings, known_.plans, config_, metrics_};
   if (card_) metered.move_epoch = [this](const tenant_id& tenant) { return known_.moves->epoch_of(tenant); };
   data_->usage = std::make_unique<metering>(metered);
   services_->take_records = [this](const std::vector<record_change>& changes) {

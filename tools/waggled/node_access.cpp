@@ -77,6 +77,8 @@ result<std::unique_ptr<authenticator>> node::hub_door() {
   auto hub = hub_client::make(config_.hub, *access_->detector, clock_, known_.inactive, metrics_);
   if (!hub) return hub.error();
   access_->hub = std::move(*hub);
+  if (auto opened = known_.plans.open(*runtime_, *data_->records); !opened) return opened.error();
+  access_->hub->tell_plans_to(known_.plans);
   auto door = hub_authenticator::make(*access_->hub, config_, clock_, metrics_);
   if (!door) return door.error();
   if (auto started = access_->detector->start(read_learned_protocol(config_)); !started) return started.error();

@@ -26,7 +26,10 @@ result<void> node::open_tenants() {
       *services_, *data_->entries, *data_->db, *data_->grants, metrics_, tenancy_->offload_s3.get(), kept_.offload_idle_ms, kept_.offload_retention_ms,
       [this] { return known_.restoring.on(); }, erased_ms});
   tenancy_->keeper->delete_objects_by(std::bind_front(&offload_service::delete_garbage, tenancy_->offloads.get()));
-  tenancy_->keeper->forget_by([this](const tenant_id& tenant) { front_->tenants->slow.forget(tenant); });
+  tenancy_->keeper->forget_by([this](const tenant_id& tenant) {
+    front_->tenants->slow.forget(tenant);
+    known_.plans.forget(tenant);
+  });
   if (access_->identity) tenancy_->keeper->end_access_by([this](tenant_id tenant) { return access_->identity->erase_all_of(tenant); });
   if (auto opened = tenancy_->keeper->open(); !opened || !access_->hub) return opened;
   tenancy_->events = std::make_unique<hub_events>(*access_->hub, *tenancy_->keeper, *data_->records, known_.events, clock_, config_.tenancy.delete_grace_seconds);

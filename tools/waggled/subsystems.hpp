@@ -21,6 +21,7 @@
 #include "actors/documents/embedding_jobs.hpp"
 #include "actors/identity/local_identity.hpp"
 #include "actors/metering/metering.hpp"
+#include "actors/metering/plan_registry.hpp"
 #include "actors/offload/offload_service.hpp"
 #include "actors/sharding/spread_collections.hpp"
 #include "actors/tenancy/damage_monitor.hpp"
@@ -65,6 +66,7 @@ struct control_records {
     standings.take(changes);
     restoring.take(changes);
     inactive.take(changes);
+    plans.take(changes);
     events.take(changes);
   }
   std::unique_ptr<move_book> moves;
@@ -77,6 +79,7 @@ struct control_records {
   standing_book standings;
   restore_watch restoring;
   inactive_users inactive;
+  plan_registry plans;
   event_book events;
 };
 

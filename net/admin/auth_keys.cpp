@@ -1,8 +1,8 @@
 // Local API keys (contract rest.md §9).
 #include <algorithm>
 
+#include "auth/function_names.hpp"
 #include "base/clock.hpp"
-#include "base/nearest_name.hpp"
 #include "net/admin/auth_wire.hpp"
 #include "net/admin/handlers.hpp"
 #include "net/rest/route_caller.hpp"
@@ -23,13 +23,9 @@ void check_function_names(const identity_context& c, decoder& d, const wanted_gr
   if (d.failed() || !grant.functions || d.root()["allowed_functions"].missing()) return;
   auto known = c.tool_functions();
   for (const auto& one : c.routes.table().all()) known.push_back(one.function);
-  for (const auto& name : *grant.functions) {
-    const function_list named({name});
-    if (std::ranges::any_of(known, [&named](std::string_view function) { return named.allows(function); })) continue;
-    const std::string nearest(nearest_name(name, known));
-    const auto hint = nearest.empty() ? "see x-waggle-function in /openapi.json" : "did you mean '" + nearest + "'?";
-    return d.refuse("allowed_functions", "'" + name + "' is not a function of this node; " + hint);
-  }
+  const function_names functions(std::move(known));
+  for (const auto& name : *grant.functions)
+    if (const auto why = functions.objection_to(name)) return d.refuse("allowed_functions", *why);
 }
 }  // namespace
 

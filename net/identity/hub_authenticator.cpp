@@ -7,6 +7,7 @@
 #include "net/http/target.hpp"
 #include "net/identity/acting_for.hpp"
 #include "net/identity/credentials.hpp"
+#include "net/identity/gateway_rights.hpp"
 
 namespace waggle {
 namespace {
@@ -87,6 +88,8 @@ boost::asio::awaitable<result<principal_ptr>> hub_authenticator::identify(http_r
   }
   const auto from = failure_key(request.client);
   const bool spared = contains(inbound_.allowed_peers, request.peer);
+  // From here on the two forms are one, also for the leader, which cannot see whose connection it came on.
+  if (inbound_.allow_user_header && has_only_user_header(request)) request.headers.push_back({"x-hivehub-service", "true"});
   const auto prefix = request.header("x-hivehub-service") ? std::string() : prefix_shown(request, query_key_);
   open_attempts::turn turn;
   if (!spared && !prefix.empty()) {
@@ -155,6 +158,11 @@ boost::asio::awaitable<result<principal_ptr>> hub_authenticator::look(http_reque
     co_return who;
   }
   auto who = co_await owner_of_key(request, blocked);
+  if (!who && (who.error().code == ec::auth_missing_key || who.error().code == ec::auth_invalid_key) && has_only_user_header(request)) {
+    auto why = who.error();
+    why.message += "; a gateway that sends x-hivehub-user-id without x-hivehub-service needs hub.inbound.allow_user_header";
+    co_return why;
+  }
   if (who && (*who)->tenant && request.memory) request.memory->set_owner(*(*who)->tenant);  // a signature covers the body
   if (who && inbound_.every_request_signed && !request.identified_before)
     if (auto holds = co_await check_signature_of(request, sender::known); !holds) co_return holds.error();
@@ -202,7 +210,8 @@ boost::asio::awaitable<result<principal_ptr>> hub_authenticator::service(const h
 
 /// Which of the proofs of auth.md §3 there is. A peer from whom none is taken has none.
 auto hub_authenticator::proof_of(const http_request& request, std::string_view shown) const -> service_proof {
-  const bool peer_named = contains(inbound_.allowed_peers, request.peer);
+  // A node forwards only what it has authenticated, and it has seen the sender's address.
+  const bool peer_named = request.from_peer || contains(inbound_.allowed_peers, request.peer);
   if (!inbound_.allowed_peers.empty() && !peer_named) return service_proof::none;
   bool knows_secret = false;
   for (const auto& secret : inbound_.secrets) knows_secret = constant_time_equal(secret, shown) || knows_secret;
@@ -210,6 +219,11 @@ auto hub_authenticator::proof_of(const http_request& request, std::string_view s
   if (shown == "true" && inbound_.allow_literal_true && peer_named) return service_proof::literal;
   const bool to_check = !signing_.secrets.empty() && request.header("x-hivehub-signature");
   return to_check ? service_proof::signature : service_proof::none;
+}
+
+bool hub_authenticator::has_only_user_header(const http_request& request) const {
+  if (request.from_peer || request.identified_before || request.header("x-hivehub-service")) return false;
+  return request.header("x-hivehub-user-id") && proof_of(request, "true") != service_proof::none;
 }
 
 /// What the head says is judged before a body is taken.
@@ -221,7 +235,9 @@ boost::asio::awaitable<result<void>> hub_authenticator::check_signature_of(http_
   const auto user = single_header(request, "x-hivehub-user-id");
   if (!user) co_return user.error();
   what.user_id = user->value_or("");
-  for (const auto& [name, value] : {std::pair{"x-hivehub-signature", &what.signature},
+  for (const auto& [name, value] : {std::pair{std::string_view("x-hivehub-signature"), &what.signature},
+                                    {permission_header, &what.permission},
+                                    {functions_header, &what.functions},
                                     {"x-hivehub-timestamp", &what.timestamp},
                                     {"x-hivehub-nonce", &what.nonce},
                                     {"x-hivehub-signature-version", &what.version}}) {

@@ -49,6 +49,8 @@ class hub_authenticator final : public authenticator {
   boost::asio::awaitable<result<principal_ptr>> owner_of_key(http_request& request, bool blocked);
   boost::asio::awaitable<result<principal_ptr>> service(const http_request& request);
   service_proof proof_of(const http_request& request, std::string_view shown) const;
+  /// A new request that names a user and no service, from a peer or with a signature that could prove a service.
+  bool has_only_user_header(const http_request& request) const;
   boost::asio::awaitable<result<void>> check_signature_of(http_request& request, sender from);
 
   hub_client& hub_;

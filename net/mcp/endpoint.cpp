@@ -3,6 +3,7 @@
 //   accepted types ─▶ JSON ─▶ which revision ─▶ session ─▶ method ─▶ typed operations
 #include <algorithm>
 #include <boost/asio/this_coro.hpp>
+#include <set>
 
 #include "actors/runtime/handler_ticket.hpp"
 #include "base/clock.hpp"
@@ -273,7 +274,13 @@ std::string implementation(const endpoint_context& c) {
 
 std::string owner_of(const principal& who) {
   const auto& id = who.kind == principal_kind::jwt ? who.user_id : who.key_id;
-  return std::string(to_string(who.kind)) + "/" + id;
+  auto owner = std::string(to_string(who.kind)) + "/" + id;
+  if (who.kind != principal_kind::service) return owner;
+  // A gateway's requests may differ only in their rights, and a session replays the results of its calls.
+  for (const auto name : who.may.permissions.names()) owner.append("/").append(name);
+  if (who.may.functions)
+    for (const auto& name : std::set(who.may.functions->names().begin(), who.may.functions->names().end())) owner.append(",").append(name);
+  return owner;
 }
 
 session_limits limits_of(const endpoint_context& c) { return {c.config.mcp.session_idle_seconds, c.config.mcp.sessions_per_tenant_max}; }

@@ -16,6 +16,7 @@ struct saved_head {
   std::vector<http_header> headers;
   ip_address peer, client;
   std::shared_ptr<const shown_certificate> certificate;
+  bool from_peer = false;
 };
 
 boost::asio::awaitable<bool> has_been_revoked(http_handler& handler, const saved_head& head) {
@@ -27,6 +28,7 @@ boost::asio::awaitable<bool> has_been_revoked(http_handler& handler, const saved
   request.peer = head.peer;
   request.client = head.client;
   request.certificate = head.certificate;
+  request.from_peer = head.from_peer;
   const auto valid = co_await handler.recheck_credential(request);
   co_return !valid;
 }
@@ -53,7 +55,8 @@ std::function<boost::asio::awaitable<bool>()> pipeline::revocation_check(handler
                                                       {},
                                                       request.peer,
                                                       request.client,
-                                                      request.certificate});
+                                                      request.certificate,
+                                                      request.from_peer});
   for (const auto& header : request.headers)
     head->headers.push_back({std::string(header.name), std::string(header.value)});
   return [this, head = std::move(head)] { return has_been_revoked(*this, *head); };

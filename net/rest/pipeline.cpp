@@ -73,8 +73,8 @@ principal_ptr acting_by_name(principal_ptr who, const route_match& match) {
 }
 }  // namespace
 
-pipeline::pipeline(route_table table, database& db, authenticator& door, const settings& config, metric_registry& metrics, const node_state& node,
-                   tenant_services& tenants, audit_trail* audit, bool has_local_users, request_forwarder* forwarder, memory_budget& memory)
+pipeline::pipeline(route_table table, std::vector<std::string_view> tool_functions, database& db, authenticator& door, const settings& config,
+                   metric_registry& metrics, const node_state& node, tenant_services& tenants, audit_trail* audit, bool has_local_users, request_forwarder* forwarder, memory_budget& memory)
     : table_(std::move(table)),
       db_(db),
       door_(door),
@@ -85,6 +85,7 @@ pipeline::pipeline(route_table table, database& db, authenticator& door, const s
       audit_(audit),
       admission_(request_config_, {door.mandatory(), door.public_routes_open(), has_local_users, [&door](const tenant_id& id) { return door.suspended(id); }},
                  tenants.standings, tenants.adviser),
+      gateway_(rights_of_gateway(std::move(tool_functions))),
       forwarder_(forwarder),
       scrape_token_(config.metrics.scrape_token),
       requests_(metrics.family(metric_kind::counter, "waggle_http_requests_total", "Requests answered",
@@ -244,6 +245,7 @@ boost::asio::awaitable<result<principal_ptr>> pipeline::identify(http_request& r
   if (door_.mandatory()) shown = scrape_token_.owner_of(request, door_);
   if (!shown) {
     auto who = co_await door_.identify(request);
+    if (who) who = narrow(*who, request);
     if (!who) co_return who;
     shown = std::move(*who);
   }

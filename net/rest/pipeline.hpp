@@ -18,6 +18,7 @@
 #include "metrics/metrics.hpp"
 #include "net/http/types.hpp"
 #include "net/identity/authenticator.hpp"
+#include "net/identity/gateway_rights.hpp"
 #include "net/identity/scrape_token.hpp"
 #include "net/rest/audit_trail.hpp"
 #include "net/rest/encoded_request.hpp"
@@ -37,8 +38,8 @@ namespace waggle::rest {
 class pipeline final : public http_handler, public codec_handler, public route_caller {
  public:
   /// `table`: complete. `audit`: none in standalone mode. `forwarder`: none on a single node.
-  pipeline(route_table table, database& db, authenticator& door, const settings& config, metric_registry& metrics, const node_state& node,
-           tenant_services& tenants, audit_trail* audit, bool has_local_users, request_forwarder* forwarder, memory_budget& memory);
+  pipeline(route_table table, std::vector<std::string_view> tool_functions, database& db, authenticator& door, const settings& config,
+           metric_registry& metrics, const node_state& node, tenant_services& tenants, audit_trail* audit, bool has_local_users, request_forwarder* forwarder, memory_budget& memory);
   const route_table& table() const override { return table_; }
   boost::asio::awaitable<http_response> handle(http_request& request) override { return serve(request, nullptr); }
   boost::asio::awaitable<http_response> handle_encoded(http_request& request, request_codec& codec) override;
@@ -52,7 +53,7 @@ class pipeline final : public http_handler, public codec_handler, public route_c
   boost::asio::awaitable<result<void>> recheck_credential(http_request& request) override;
   std::function<boost::asio::awaitable<bool>()> revocation_check(handler_context& outer) override;
   void tell_tenant(const handler_context& outer, http_response& head) const override;
-  result<void> admit(const principal& who, const route& to) const override { return admission_.authorize(who, to.permission, to.function); }
+  result<void> admit(const principal& who, const route& to) const override;
   result<void> raise_class(handler_context& c, char permission_class) const override;
   front_metrics& counted() override { return fronts_; }
 
@@ -87,6 +88,9 @@ class pipeline final : public http_handler, public codec_handler, public route_c
   boost::asio::awaitable<result<http_response>> answer_as(principal_ptr who, http_request& request, encoded_request* encoded,
                                                           route_match& match, request_outcome& outcome);
   boost::asio::awaitable<result<principal_ptr>> identify(http_request& request, principal_ptr& shown) const;
+  /// `functions`: those that are no route's.
+  gateway_rights rights_of_gateway(std::vector<std::string_view> functions) const;
+  result<principal_ptr> narrow(const principal_ptr& who, const http_request& request) const;
   bool is_open(const route_match& match) const;
   bool is_billed(const principal& who, const route& to) const;
   std::optional<rate_limits> rates_of(const principal& who) const;
@@ -125,6 +129,7 @@ class pipeline final : public http_handler, public codec_handler, public route_c
   tenant_services& tenants_;
   audit_trail* const audit_;
   const ops::admission admission_;
+  const gateway_rights gateway_;
   request_forwarder* const forwarder_;
   const scrape_token scrape_token_;
   metric_family& requests_;

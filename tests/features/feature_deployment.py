@@ -34,6 +34,7 @@ OPERATOR = {"x-hivehub-service": INBOUND_SECRET}
 UNLIMITED = {f"rate_limiting.default_requests_per_{window}": 10**9 for window in ("minute", "hour", "day")}
 QUANTIZED = {"quantization_config": {"scalar": {"type": "int8"}}}
 POINTS = 30
+PLAN_BYTES = 1 << 32
 # Written into payloads and the graph, and looked for in files.
 MARKER = "plaintext-marker"
 
@@ -58,6 +59,7 @@ class Deployment(contextlib.ExitStack):
             "encryption": self.encryption,
             "tenant_databases": {"hub.tenant_isolation": "storage"},
             "recovery": {"backup.pitr.enabled": "true"},
+            "plans": {"plans.free.storage_bytes": PLAN_BYTES},
             "split": {"limits.shard_split_mb": 1},
             "model": providers_setting(self.directory, self.model.embedder()),
             "bucket": self.s3.settings(),

@@ -24,7 +24,7 @@ from cypher_client import RefusedError
 from disk_collections import PAGED, metric
 from document_library import Library
 from embedding_server import embedding
-from feature_deployment import MARKER, POINTS, Tenant
+from feature_deployment import MARKER, OPERATOR, PLAN_BYTES, POINTS, Tenant
 from mcp_client import CORE_PATH, Mcp
 from qdrant_routes import Qdrant
 
@@ -156,6 +156,24 @@ def quotas(tenant):
     eventually_passes(check_usage)
     refused = Qdrant(tenant.client()).request("PUT", "/collections/docs/points", {"points": tenant.points(1000)[:1]})
     assert refused.code == "QUOTA_EXCEEDED", refused
+
+
+def plans(tenant):
+    def check_plan():
+        quota = tenant.client().ok("GET", "/hub/usage/quota")["quota"]
+        assert (quota["plan"], quota["storage"]["limit"]) == ("free", PLAN_BYTES)
+
+    check_plan()
+    yield
+    eventually_passes(check_plan)
+
+
+def narrowing(tenant):
+    yield
+    headers = OPERATOR | {"x-hivehub-user-id": tenant.id, "x-hivehub-permission": "READ_ONLY"}
+    reader = tenant.deployment.nodes[-1].client(headers=headers)
+    assert reader.delete("/collections/docs").code == "FORBIDDEN"
+    tenant.check(reader)
 
 
 def recovery(tenant):
@@ -397,6 +415,8 @@ FEATURES = {
     "quotas": Feature(quotas, tenant_request=("PUT", "/hub/tenant/{id}/quota")),
     "tenant_names": Feature(tenant_names, tenant_request=("GET", "/cluster/tenants/{id}")),
     "hub_account": Feature(hub_account, tenant_request=("GET", "/hub/tenant/{id}/project")),
+    "plans": Feature(plans, ("plans",)),
+    "narrowing": Feature(narrowing, ("plans",)),  # That option stands for a node with HiveHub.
     "erasure": Feature(erasure, tenant_request=("POST", "/hub/tenant/cleanup")),
     "tenants": Feature(tenants, tenant_request=("GET", "/cluster/tenants")),
 }
@@ -406,5 +426,6 @@ REFUSED = {
     frozenset({"cluster", "tenant_databases"}): "can't be storage in a cluster",
     frozenset({"standalone", "offloading"}): "needs multi-tenant mode",
     frozenset({"standalone", "oauth"}): "needs auth.enabled: true or multi-tenant mode",
+    frozenset({"standalone", "plans"}): "needs HiveHub",
     frozenset({"encryption", "shared_backups"}): "can't be combined with tenancy.encryption.enabled",
 }

@@ -275,7 +275,7 @@ def test_a_late_update_of_a_deleted_graph_is_repaired(hub, start):
 
 
 def test_tenants_use_keys_that_waggle_holds(hub, start):
-    node = start({"auth.enabled": "true", "hub.cache.user_ttl_seconds": 0})
+    node = start({"auth.enabled": "true", "hub.cache.user_ttl_seconds": 0, "hub.inbound.allow_key_creation": "true"})
     world, acme, birch = IdentityWorld(node), hub.user("acme", vector_count=4), hub.user("birch")
     key = world.key(tenant_id=acme, permissions=["ADMIN"])["api_key"]
     client, other = world.client(key), world.key_client(by=through_gateway(node, birch), permissions=["ADMIN"])

@@ -385,7 +385,7 @@ result<void> node::open_front() {
     if (groups_->any(&group_status::disk_full)) return std::string("the disk is full");
     return std::string(kv_->damage().empty() ? "" : "data on disk is damaged; run `wagglectl doctor`");
   };
-  front_->pipeline = std::make_unique<rest::pipeline>(routes(), *data_->db, *access_->door, config_, metrics_, state_, *front_->tenants,
+  front_->pipeline = std::make_unique<rest::pipeline>(routes(), mcp::tool_functions(), *data_->db, *access_->door, config_, metrics_, state_, *front_->tenants,
                                                       access_->audit.get(), access_->identity != nullptr, cluster_->forwarder.get(), *memory_);
   const auto options = http_options_of(config_);
   if (!options.site.check_host && !options.site.allowed_hosts.empty())

@@ -61,12 +61,16 @@ bool signed_with_a_secret(const signing_policy& policy, const std::string& text,
 std::string canonical_text(signature_version version, const signed_request& request) {
   const auto method = upper_case(request.method);
   const auto timestamp = request.timestamp.value_or(""), nonce = request.nonce.value_or("");
+  // Only a header that is sent adds a line, so the signers of requests without them need not know of them.
+  std::string narrowing;
+  if (request.permission) narrowing.append("\nx-hivehub-permission:").append(*request.permission);
+  if (request.functions) narrowing.append("\nx-hivehub-functions:").append(*request.functions);
   if (version == signature_version::v1) {
     const auto body_hash = request.body.empty() ? std::string() : sha256_hex(request.body);
-    return joined({method, request.path, timestamp, nonce, body_hash});
+    return joined({method, request.path, timestamp, nonce, body_hash}) + narrowing;
   }
   return joined({"WAGGLE-HMAC-V2", method, request.path, request.query, timestamp, nonce, request.user_id,
-                 sha256_hex(request.body)});
+                 sha256_hex(request.body)}) + narrowing;
 }
 
 result<std::string> read_signing_secret(std::string_view base64) {

@@ -22,6 +22,8 @@ struct signed_request {
   std::optional<std::string_view> timestamp;  ///< x-hivehub-timestamp
   std::optional<std::string_view> nonce;      ///< x-hivehub-nonce
   std::optional<std::string_view> version;    ///< x-hivehub-signature-version; absent = 1
+  std::optional<std::string_view> permission;  ///< x-hivehub-permission
+  std::optional<std::string_view> functions;   ///< x-hivehub-functions
 };
 
 enum class signature_version : std::uint8_t { v1 = 1, v2 = 2 };

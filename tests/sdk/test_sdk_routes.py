@@ -8,6 +8,7 @@ from scripted_http import response
 C = {"collection": "c"}
 POINTS = {**C, "points": [{"id": "a", "vector": [1]}, {"id": "b", "text": "wax"}]}
 DOCUMENT = {"id": "a", "text": "wax"}
+TENANT = {"tenant_id": "7c9e6679-7425-40de-944b-e07fc1f90ae7"}
 CALLS = {
     **{op: {"name": "c"} for op in ("create_collection", "get_collection", "delete_collection")},
     **{op: {} for op in ("list_collections", "usage", "quota")},
@@ -24,6 +25,13 @@ CALLS = {
     "patch_document": {**C, "id": "a", "metadata": {}},
     "reembed": {**C, "provider": "small"},
     "cypher": {"query": "RETURN 1"},
+    **{op: {} for op in ("usage_by_day", "cluster_usage_by_day", "usage_reports", "cluster_usage_reports")},
+    **{op: {} for op in ("list_tenants", "list_keys")},
+    **{op: {"name": "n"} for op in ("create_tenant", "find_tenant", "create_key")},
+    **dict.fromkeys(("get_tenant", "suspend_tenant", "resume_tenant", "delete_tenant"), TENANT),
+    "rename_tenant": {**TENANT, "name": "n"},
+    "set_tenant_limits": {**TENANT, "limits": {}},
+    "revoke_key": {"key_id": "k"},
 }
 
 

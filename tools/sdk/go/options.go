@@ -39,6 +39,7 @@ func Replicas(count int) WriteConcern { return WriteConcern(strconv.Itoa(count))
 
 type settings struct {
 	apiKey        string
+	tenant        *string
 	consistency   Consistency
 	writeConcern  WriteConcern
 	timeout       time.Duration
@@ -61,6 +62,9 @@ type Option func(*settings)
 
 // WithAPIKey sets the key or token, which selects the tenant. An empty one is not sent.
 func WithAPIKey(key string) Option { return func(s *settings) { s.apiKey = key } }
+
+// WithTenant makes an operator's key act for the tenant with this UUID.
+func WithTenant(tenantID string) Option { return func(s *settings) { s.tenant = &tenantID } }
 
 // WithConsistency sets the consistency of reads. The default is [Strong].
 func WithConsistency(level Consistency) Option { return func(s *settings) { s.consistency = level } }
@@ -89,6 +93,7 @@ func WithTLSConfig(config *tls.Config) Option { return func(s *settings) { s.tls
 
 var (
 	keyPattern          = regexp.MustCompile(`^[!-~]*$`)
+	tenantPattern       = regexp.MustCompile(`^[[:xdigit:]]{8}(-[[:xdigit:]]{4}){3}-[[:xdigit:]]{12}$`)
 	consistencyPattern  = regexp.MustCompile(`^(strong|eventual|bounded:\d+)$`)
 	writeConcernPattern = regexp.MustCompile(`^(majority|all|[1-9]\d*)?$`)
 	// The node takes 128 characters; the rest is for the number of a batch.
@@ -102,6 +107,8 @@ func (s settings) with(options []Option) (*settings, error) {
 	switch {
 	case !keyPattern.MatchString(s.apiKey):
 		return nil, refuse("the API key must consist of visible ASCII characters")
+	case s.tenant != nil && !tenantPattern.MatchString(*s.tenant):
+		return nil, refuse("the tenant must be a tenant's UUID")
 	case !consistencyPattern.MatchString(string(s.consistency)):
 		return nil, refuse("the consistency must be strong, eventual or bounded:<milliseconds>")
 	case !writeConcernPattern.MatchString(string(s.writeConcern)):

@@ -173,6 +173,9 @@ func (c *Client) setHeaders(header http.Header, next call) {
 	if s.apiKey != "" {
 		header.Set("Authorization", "Bearer "+s.apiKey)
 	}
+	if s.tenant != nil {
+		header.Set("X-Hivehub-User-Id", *s.tenant)
+	}
 	if next.requestID != "" {
 		header.Set("X-Waggle-Request-Id", next.requestID)
 		if s.writeConcern != "" {

@@ -34,6 +34,7 @@ type GraphQuota struct {
 // Quota has a tenant's limits.
 type Quota struct {
 	TenantID    string             `json:"tenant_id"`
+	Plan        string             `json:"plan"`
 	Collections Limit              `json:"collections"`
 	Vectors     Limit              `json:"vectors"`
 	Storage     Limit              `json:"storage"`
@@ -41,6 +42,8 @@ type Quota struct {
 	Monthly     Limit              `json:"monthly"`
 	RateLimits  map[string]*uint64 `json:"rate_limits"`
 }
+
+func (q Quota) complete() bool { return q.TenantID != "" }
 
 type usageReply struct{ Stats *Usage }
 
@@ -57,7 +60,7 @@ func (c *Client) Usage(ctx context.Context) (Usage, error) {
 
 type quotaReply struct{ Quota Quota }
 
-func (r quotaReply) complete() bool { return r.Quota.TenantID != "" }
+func (r quotaReply) complete() bool { return r.Quota.complete() }
 
 // Quota returns the tenant's limits, and how much of each is used.
 func (c *Client) Quota(ctx context.Context) (Quota, error) {

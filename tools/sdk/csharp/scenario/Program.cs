@@ -78,6 +78,7 @@ static ClientOptions Configure(ClientOptions options, JsonNode step)
         options = name switch
         {
             "api_key" => options with { ApiKey = (string?)value },
+            "tenant" => options with { Tenant = (string?)value is { Length: 36 } tenant ? Guid.Parse(tenant) : null },
             "consistency" => options with { Consistency = Consistency.Parse($"{value}") },
             "write_concern" => options with { WriteConcern = WriteConcern.Parse($"{value}") },
             "timeout" => options with { Timeout = TimeSpan.FromSeconds((double)value!) },
@@ -125,14 +126,19 @@ async Task<object?> RunAsync(WaggleClient client, string? op, JsonNode arguments
 {
     var name = (string?)(arguments["collection"] ?? arguments["name"]) ?? "";
     var requestId = (string?)arguments["request_id"];
-    if (op == "delete_collection")
+    var tenant = (Guid?)arguments["tenant_id"] ?? default;
+    var withoutResult = op switch
     {
-        await client.DeleteCollectionAsync(name, requestId, token);
-        return null;
-    }
-    if (op == "delete_document")
+        "delete_collection" => client.DeleteCollectionAsync(name, requestId, token),
+        "delete_document" => client.DeleteDocumentAsync(name, Native<PointId>(arguments["id"]), requestId, token),
+        "suspend_tenant" => client.SuspendTenantAsync(tenant, requestId, token),
+        "resume_tenant" => client.ResumeTenantAsync(tenant, requestId, token),
+        "revoke_key" => client.RevokeKeyAsync((string)arguments["key_id"]!, token),
+        _ => null,
+    };
+    if (withoutResult is not null)
     {
-        await client.DeleteDocumentAsync(name, Native<PointId>(arguments["id"]), requestId, token);
+        await withoutResult;
         return null;
     }
     if (op == "request")
@@ -170,6 +176,19 @@ async Task<object?> RunAsync(WaggleClient client, string? op, JsonNode arguments
         "cypher" => await client.CypherAsync((string)arguments["query"]!, Parameter(arguments["params"]), StatementOptions(arguments), requestId, token),
         "usage" => await client.UsageAsync(token),
         "quota" => await client.QuotaAsync(token),
+        "usage_by_day" => await client.UsageByDayAsync(Native<Period>(arguments), token),
+        "cluster_usage_by_day" => await client.ClusterUsageByDayAsync(Native<Period>(arguments), token),
+        "usage_reports" => await client.UsageReportsAsync(Native<Period>(arguments), token),
+        "cluster_usage_reports" => await client.ClusterUsageReportsAsync(Native<Period>(arguments), token),
+        "create_tenant" => await client.CreateTenantAsync(name, Native<TenantOptions>(arguments), requestId, token),
+        "get_tenant" => await client.GetTenantAsync(tenant, token),
+        "find_tenant" => await client.FindTenantAsync(name, token),
+        "list_tenants" => await client.ListTenantsAsync(token),
+        "rename_tenant" => await client.RenameTenantAsync(tenant, name, requestId, token),
+        "set_tenant_limits" => await client.SetTenantLimitsAsync(tenant, Native<Dictionary<LimitName, ulong?>>(arguments["limits"]), requestId, token),
+        "delete_tenant" => await client.DeleteTenantAsync(tenant, (bool?)arguments["delete_backups"] ?? false, requestId, token),
+        "create_key" => await client.CreateKeyAsync(name, Native<KeyOptions>(arguments), token),
+        "list_keys" => await client.ListKeysAsync(token),
         _ => throw new InvalidDataException($"Unknown op {op}"),
     };
 }

@@ -69,6 +69,12 @@ public sealed record ClientOptions
     /// <summary>A key or token. It selects the tenant.</summary>
     public string? ApiKey { get; init; }
 
+    /// <summary>
+    /// The tenant that an operator's key acts for. It cannot be set to null: a tenant that the caller failed to find must
+    /// not leave it with the operator's rights.
+    /// </summary>
+    public Guid? Tenant { get; init => field = value ?? throw new ArgumentNullException(nameof(value), "Tenant must be a tenant's UUID"); }
+
     public Consistency Consistency { get; init; }
 
     /// <summary>Null leaves it to the node, which waits for a majority.</summary>

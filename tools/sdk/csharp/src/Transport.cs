@@ -108,6 +108,7 @@ internal sealed class Transport : IDisposable
             ["X-Request-Timeout-Ms"] = Math.Ceiling(options.Timeout.TotalMilliseconds).ToString(CultureInfo.InvariantCulture),
             ["X-Waggle-Consistency"] = options.Consistency.ToString(),
             ["Authorization"] = options.ApiKey is null ? null : $"Bearer {options.ApiKey}",
+            ["X-HiveHub-User-Id"] = options.Tenant?.ToString(),
             ["X-Waggle-Request-Id"] = call.RequestId,
             ["X-Waggle-Write-Concern"] = call.RequestId is null ? null : options.WriteConcern?.ToString(),
         };

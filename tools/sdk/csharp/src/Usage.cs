@@ -28,4 +28,6 @@ public sealed record Quota(
 {
     /// <summary>Null if the server is older than 0.3.0.</summary>
     public GraphQuota? Graph { get; init; }
+
+    public string? Plan { get; init; }
 }

@@ -132,6 +132,8 @@ func clientOptions(members map[string]json.RawMessage, args arguments) []waggle.
 		switch name {
 		case "api_key":
 			options = append(options, waggle.WithAPIKey(parse[string](raw)))
+		case "tenant":
+			options = append(options, waggle.WithTenant(parse[string](raw)))
 		case "consistency":
 			options = append(options, waggle.WithConsistency(parse[waggle.Consistency](raw)))
 		case "write_concern":

@@ -53,5 +53,5 @@ func runOnDocuments(ctx context.Context, client *waggle.Client, s step, write []
 	case "reembed":
 		return client.Reembed(ctx, args.Collection, args.Provider)
 	}
-	panic("unknown op " + s.Op)
+	return runOnTenants(ctx, client, s, write)
 }

@@ -5,8 +5,8 @@ use std::{fs, io};
 
 use waggle_client::serde_json::{self, from_value};
 use waggle_client::{
-    BacklogOptions, Client, CypherOptions, DocumentOptions, DocumentPageOptions, Error, Id, NewDocument, Options,
-    PageOptions, Point, QueryOptions, Request, Result, Tls, Value, json, path_segment,
+    BacklogOptions, Client, CypherOptions, DocumentOptions, DocumentPageOptions, Error, Id, Limits, NewDocument,
+    Options, PageOptions, Point, QueryOptions, Request, Result, Tls, Value, json, path_segment,
 };
 
 /// Converts JSON to the type that the place of the call asks for.
@@ -42,6 +42,7 @@ fn configure(options: &mut Options, step: &Value) -> Result<()> {
     for (name, value) in step["options"].as_object().into_iter().flatten() {
         match name.as_str() {
             "api_key" => options.api_key = native!(value),
+            "tenant" => options.tenant = Some(value.as_str().unwrap_or_default().to_owned()),
             "consistency" => options.consistency = text(value).parse()?,
             "write_concern" => options.write_concern = Some(value.to_string().trim_matches('"').parse()?),
             "timeout" => options.timeout = Duration::from_secs_f64(native!(value)),
@@ -90,6 +91,7 @@ fn run(connected: &Client, step: &Value) -> Result<Value> {
     configured?;
     let args = &step["args"];
     let name = args["collection"].as_str().or(args["name"].as_str()).unwrap_or_default();
+    let tenant = args["tenant_id"].as_str().unwrap_or_default();
     let id = || -> Id { native!(args["id"]) };
     let wait = Duration::from_secs_f64(args["wait"].as_f64().unwrap_or_default());
     let write = args["request_id"].as_str().map_or_else(|| Ok(client.write()), |id| client.with_request_id(id))?;
@@ -152,6 +154,25 @@ fn run(connected: &Client, step: &Value) -> Result<Value> {
         }
         "usage" => json!(client.usage()?),
         "quota" => json!(client.quota()?),
+        "usage_by_day" => json!(client.usage_by_day(&native!(args))?),
+        "cluster_usage_by_day" => json!(client.cluster_usage_by_day(&native!(args))?),
+        "usage_reports" => json!(client.usage_reports(&native!(args))?),
+        "cluster_usage_reports" => json!(client.cluster_usage_reports(&native!(args))?),
+        "create_tenant" => json!(write.create_tenant(name, &native!(args))?),
+        "get_tenant" => json!(client.get_tenant(tenant)?),
+        "find_tenant" => json!(client.find_tenant(name)?),
+        "list_tenants" => json!(client.list_tenants()?),
+        "rename_tenant" => json!(write.rename_tenant(tenant, name)?),
+        "set_tenant_limits" => {
+            let limits: Option<Limits> = native!(args["limits"]);
+            json!(write.set_tenant_limits(tenant, &limits.unwrap_or_default())?)
+        }
+        "suspend_tenant" => write.suspend_tenant(tenant).map(|()| Value::Null)?,
+        "resume_tenant" => write.resume_tenant(tenant).map(|()| Value::Null)?,
+        "delete_tenant" => json!(write.delete_tenant(tenant, &native!(args))?),
+        "create_key" => json!(client.create_key(name, &native!(args))?),
+        "list_keys" => json!(client.list_keys()?),
+        "revoke_key" => client.revoke_key(text(&args["key_id"])).map(|()| Value::Null)?,
         "request" => {
             let response = write.request(request(args)?)?;
             json!({"status": response.status, "body": response.json::<Value>()?})

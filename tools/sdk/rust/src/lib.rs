@@ -9,13 +9,17 @@ mod connection;
 mod cypher;
 mod documents;
 mod error;
+mod keys;
 mod options;
+mod pages;
 mod points;
 mod query;
 mod request;
 mod retry;
+mod tenants;
 mod upsert;
 mod usage;
+mod usage_history;
 mod values;
 mod wire;
 
@@ -33,12 +37,17 @@ pub use documents::{
     StoredDocument, Syntax,
 };
 pub use error::{Error, ErrorKind, Result};
+pub use keys::{IssuedKey, Key, KeyOptions, KeyRateLimits, Scope};
 pub use options::{Consistency, Options, WriteConcern};
 pub use points::{Changes, Page, PageOptions, Scroll, StoredPoint};
 pub use query::{Hit, Mode, QueryOptions, Rerank, SearchResult};
 pub use request::Request;
 pub use serde_json::{self, Value, json};
+pub use tenants::{Erasure, ErasureOptions, LimitName, Limits, Tenant, TenantOptions, TenantSummary};
 pub use upsert::{Chunking, NewPoint, Point};
 pub use usage::{GraphQuota, Limit, Quota, Usage};
+pub use usage_history::{
+    ClusterUsage, HubCall, Period, UnreadableUsage, UsageCounters, UsageDay, UsageHistory, UsageReport,
+};
 pub use values::{Id, Selection, Sparse, Vector};
 pub use wire::{Response, path_segment};

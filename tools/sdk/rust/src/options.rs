@@ -4,6 +4,8 @@ use std::fmt;
 use std::str::FromStr;
 use std::time::Duration;
 
+use uuid::fmt::Hyphenated;
+
 use crate::wire::is_visible_ascii;
 use crate::{Error, Result};
 
@@ -77,6 +79,8 @@ impl FromStr for WriteConcern {
 pub struct Options {
     /// A key or token. It selects the tenant.
     pub api_key: Option<String>,
+    /// The UUID of the tenant that an operator's key acts for.
+    pub tenant: Option<String>,
     pub consistency: Consistency,
     /// `None` leaves it to the node, which waits for a majority.
     pub write_concern: Option<WriteConcern>,
@@ -94,6 +98,7 @@ impl Default for Options {
     fn default() -> Self {
         Self {
             api_key: None,
+            tenant: None,
             consistency: Consistency::Strong,
             write_concern: None,
             timeout: Duration::from_secs(35),
@@ -109,6 +114,7 @@ impl fmt::Debug for Options {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         formatter
             .debug_struct("Options")
+            .field("tenant", &self.tenant)
             .field("consistency", &self.consistency)
             .field("write_concern", &self.write_concern)
             .field("timeout", &self.timeout)
@@ -123,6 +129,9 @@ impl Options {
     pub(crate) fn checked(self) -> Result<Self> {
         if self.api_key.as_deref().is_some_and(|key| !is_visible_ascii(key)) {
             return Err(Error::argument("api_key must consist of visible ASCII characters"));
+        }
+        if self.tenant.as_deref().is_some_and(|tenant| tenant.parse::<Hyphenated>().is_err()) {
+            return Err(Error::argument("tenant must be a tenant's UUID"));
         }
         if self.timeout.is_zero() || self.timeout > Duration::from_secs(24 * 3600) {
             return Err(Error::argument("timeout must be positive, and at most a day"));

@@ -108,6 +108,7 @@ impl Client {
             ("x-request-timeout-ms", Some(options.timeout.as_millis().max(1).to_string())),
             ("x-waggle-consistency", Some(options.consistency.to_string())),
             ("authorization", options.api_key.as_ref().map(|key| format!("Bearer {key}"))),
+            ("x-hivehub-user-id", options.tenant.clone()),
             ("x-waggle-request-id", call.request_id.clone()),
             ("x-waggle-write-concern", write_concern.map(|concern| concern.to_string())),
         ];

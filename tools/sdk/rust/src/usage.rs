@@ -44,6 +44,7 @@ pub struct GraphQuota {
 #[non_exhaustive]
 pub struct Quota {
     pub tenant_id: String,
+    pub plan: Option<String>,
     pub collections: Limit,
     pub vectors: Limit,
     pub storage: Limit,

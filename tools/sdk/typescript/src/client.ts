@@ -5,18 +5,20 @@ import { Documents } from "./documents.js";
 import { BatchError } from "./errors.js";
 import { stringifyJson } from "./json.js";
 import type * as models from "./models.js";
+import { TenantMethods } from "./tenants.js";
 import { checkOptions, Endpoints, send, type Call, type RawResponse } from "./transport.js";
 import * as wire from "./wire.js";
 
 const BATCH_QUERIES_MAX = 100;
 
 /** A client of one node, or of several nodes of one cluster. */
-export class Client {
+export class Client extends TenantMethods {
   #endpoints: Endpoints;
   readonly #options: models.ClientOptions;
   readonly #send = (call: Call) => send(call, this.#options, this.#endpoints);
 
   constructor(endpoints: string | readonly string[], options: models.ClientOptions = {}) {
+    super();
     this.#endpoints = new Endpoints(endpoints);
     this.#options = checkOptions({ ...options });
   }
@@ -263,6 +265,10 @@ export class Client {
       idempotent: reads || idempotent,
       headers,
     });
+  }
+
+  protected override send(call: Call): Promise<RawResponse> {
+    return this.#send(call);
   }
 
   #documents(collection: string): Documents {

@@ -1,10 +1,10 @@
 // Documents, which the node embeds in the background, and changing the model of a collection.
 import { sendBatches, type Items } from "./batches.js";
 import type * as models from "./document-models.js";
-import { ProtocolError, RateLimitError, UnavailableError, WaggleError } from "./errors.js";
+import { RateLimitError, UnavailableError, WaggleError, type ProtocolError } from "./errors.js";
 import type { BatchOptions, BatchResult, ClientOptions, Payload, WriteOptions } from "./models.js";
 import { DEFAULTS, type Call, type RawResponse } from "./transport.js";
-import { camelCased, collectionPath, encode, pathSegment, requestIdOrNew, withParams } from "./wire.js";
+import { collectionPath, encode, pathSegment, read, requestIdOrNew, withParams } from "./wire.js";
 
 const BATCH_BYTES_MAX = 1 << 20;
 const POLL_MS = 10_000;
@@ -14,14 +14,6 @@ interface ReembeddingStep extends models.Reembedding {
   chunksToEmbed: number;
   cursor?: string;
   stalled?: string;
-}
-
-/** The body in camel case. It is Waggle's if it has the member `needed`. */
-function read<T>(response: RawResponse, needed: keyof T & string): T {
-  const body = camelCased(response.json());
-  if (typeof body === "object" && body !== null && needed in body) return body as T;
-  const error = new ProtocolError(`The response is not what Waggle sends: ${response.text().slice(0, 100)}`);
-  throw Object.assign(error, { status: response.status });
 }
 
 function wholeMs(waitMs: number): number {

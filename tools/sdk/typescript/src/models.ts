@@ -16,6 +16,8 @@ export type Filter = Record<string, unknown>;
 
 export interface ClientOptions {
   apiKey?: string;
+  /** The UUID of the tenant that an operator's key acts for. */
+  tenant?: string;
   /** "strong" (the default) reads from the leader; the others let a replica serve the read. */
   consistency?: "strong" | "eventual" | `bounded:${number}`;
   /** The replicas that a write waits for; "majority" by default. */
@@ -252,6 +254,7 @@ export interface Limit {
 
 export interface Quota {
   tenantId: string;
+  plan: string | null;
   collections: Limit;
   vectors: Limit;
   storage: Limit;

@@ -91,6 +91,10 @@ export function checkOptions(options: ClientOptions): ClientOptions {
   if (apiKey !== undefined && !/^[!-~]+$/.test(apiKey)) {
     throw new TypeError("apiKey must consist of visible ASCII characters");
   }
+  // undefined is refused too: a tenant that the caller failed to find must not leave it with the operator's rights.
+  if ("tenant" in options && !/^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i.test(options.tenant ?? "")) {
+    throw new TypeError("tenant must be a tenant's UUID");
+  }
   if (!/^(strong|eventual|bounded:\d+)$/.test(consistency)) {
     throw new TypeError("consistency must be strong, eventual or bounded:<milliseconds>");
   }
@@ -153,6 +157,7 @@ function headersOf(call: Call, options: ClientOptions, timeoutMs: number): Heade
     "x-waggle-consistency": options.consistency ?? "strong",
   });
   if (options.apiKey) headers.set("authorization", `Bearer ${options.apiKey}`);
+  if (options.tenant) headers.set("x-hivehub-user-id", options.tenant);
   if (call.requestId) headers.set("x-waggle-request-id", call.requestId);
   if (call.requestId && options.writeConcern) headers.set("x-waggle-write-concern", String(options.writeConcern));
   for (const [name, value] of Object.entries(call.headers ?? {})) headers.set(name, value);

@@ -1,13 +1,15 @@
 // Converts between the client's values and the node's paths and bodies.
 import { randomUUID } from "node:crypto";
 
+import { ProtocolError } from "./errors.js";
 import { stringifyJson } from "./json.js";
 import type { Hit, Id, PointData, StoredPoint, StoredSparse } from "./models.js";
+import type { RawResponse } from "./transport.js";
 
 // No collection has these names, and some are routes: DELETE /collections/cleanup deletes every empty collection.
 const RESERVED_NAMES = new Set(["", ".", "..", "aliases", "cleanup", "empty"]);
-// The user chooses the keys inside these members.
-const VERBATIM_MEMBERS = new Set(["fields", "filter", "metadata", "payload"]);
+// The user or HiveHub chooses the keys inside these members.
+const VERBATIM_MEMBERS = new Set(["body", "fields", "filter", "metadata", "payload"]);
 
 export function checkedId(id: Id): Id {
   if (typeof id === "number" && !Number.isSafeInteger(id)) {
@@ -67,6 +69,14 @@ export function encode(value: unknown): string {
 
 export function camelCased(value: unknown): unknown {
   return renamed(value, (name) => name.replace(/_([a-z])/g, (_, letter: string) => letter.toUpperCase()));
+}
+
+/** The body in camel case. It is Waggle's if it has the member `needed`. */
+export function read<T>(response: RawResponse, needed: keyof T & string): T {
+  const body = camelCased(response.json());
+  if (typeof body === "object" && body !== null && needed in body) return body as T;
+  const error = new ProtocolError(`The response is not what Waggle sends: ${response.text().slice(0, 100)}`);
+  throw Object.assign(error, { status: response.status });
 }
 
 export interface PointRow {

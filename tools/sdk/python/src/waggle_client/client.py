@@ -2,6 +2,7 @@
 
 import asyncio
 import copy
+import re
 import ssl
 import time
 from collections.abc import AsyncIterator, Callable, Coroutine, Iterator, Sequence
@@ -11,7 +12,7 @@ from typing import Any, Concatenate, ParamSpec, Self, TypedDict, TypeVar, Unpack
 
 import httpx
 
-from . import documents, operations
+from . import documents, operations, tenants, usage_history
 from .cypher import cypher
 from .document_models import DocumentStatus, StoredDocument
 from .errors import WaggleError
@@ -25,11 +26,14 @@ P = ParamSpec("P")
 T = TypeVar("T")
 
 _CONNECT_SECONDS_MAX = 5.0
+_UUID = re.compile(r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}", re.IGNORECASE)
 _NOT_CONNECTED = (httpx.ConnectError, httpx.ConnectTimeout, httpx.PoolTimeout)
 
 
 class Options(TypedDict, total=False):
     api_key: str | None
+    #: The UUID of the tenant that an operator's key acts for.
+    tenant: str
     #: "strong" (the default) reads from the leader; "eventual" and "bounded:<ms>" let a replica serve the read.
     consistency: str
     #: "majority" (the default), "all", or a number of replicas.
@@ -45,15 +49,22 @@ class Options(TypedDict, total=False):
 _DEFAULTS = Settings(None, "strong", None, timeout=35, retries=10, max_retry_after=60)
 
 
+def _changed(settings: Settings, options: Options) -> Settings:
+    # None is refused too: a tenant that the caller failed to find must not leave it with the operator's rights.
+    if "tenant" in options and not _UUID.fullmatch(str(options["tenant"])):
+        raise ValueError("tenant must be a tenant's UUID")
+    return replace(settings, **options)
+
+
 class _Base:
     def __init__(self, endpoints: str | Sequence[str], options: Options) -> None:
         self._endpoints = Endpoints(endpoints)
-        self._settings = replace(_DEFAULTS, **options)
+        self._settings = _changed(_DEFAULTS, options)
 
     def with_options(self, **options: Unpack[Options]) -> Self:
         """A client with another key or other options. It shares this one's connections: closing one closes both."""
         other = copy.copy(self)
-        other._settings = replace(self._settings, **options)
+        other._settings = _changed(self._settings, options)
         return other
 
     def _arguments(self, call: Call, attempts: Attempts) -> dict[str, Any]:
@@ -149,6 +160,22 @@ class Client(_Base):
     cypher = _blocking(cypher)
     usage = _blocking(operations.usage)
     quota = _blocking(operations.quota)
+    usage_by_day = _blocking(usage_history.usage_by_day)
+    cluster_usage_by_day = _blocking(usage_history.cluster_usage_by_day)
+    usage_reports = _blocking(usage_history.usage_reports)
+    cluster_usage_reports = _blocking(usage_history.cluster_usage_reports)
+    create_tenant = _blocking(tenants.create_tenant)
+    get_tenant = _blocking(tenants.get_tenant)
+    find_tenant = _blocking(tenants.find_tenant)
+    list_tenants = _blocking(tenants.list_tenants)
+    rename_tenant = _blocking(tenants.rename_tenant)
+    set_tenant_limits = _blocking(tenants.set_tenant_limits)
+    suspend_tenant = _blocking(tenants.suspend_tenant)
+    resume_tenant = _blocking(tenants.resume_tenant)
+    delete_tenant = _blocking(tenants.delete_tenant)
+    create_key = _blocking(tenants.create_key)
+    list_keys = _blocking(tenants.list_keys)
+    revoke_key = _blocking(tenants.revoke_key)
     request = _blocking(operations.request)
 
     def scroll(
@@ -242,6 +269,22 @@ class AsyncClient(_Base):
     cypher = _awaitable(cypher)
     usage = _awaitable(operations.usage)
     quota = _awaitable(operations.quota)
+    usage_by_day = _awaitable(usage_history.usage_by_day)
+    cluster_usage_by_day = _awaitable(usage_history.cluster_usage_by_day)
+    usage_reports = _awaitable(usage_history.usage_reports)
+    cluster_usage_reports = _awaitable(usage_history.cluster_usage_reports)
+    create_tenant = _awaitable(tenants.create_tenant)
+    get_tenant = _awaitable(tenants.get_tenant)
+    find_tenant = _awaitable(tenants.find_tenant)
+    list_tenants = _awaitable(tenants.list_tenants)
+    rename_tenant = _awaitable(tenants.rename_tenant)
+    set_tenant_limits = _awaitable(tenants.set_tenant_limits)
+    suspend_tenant = _awaitable(tenants.suspend_tenant)
+    resume_tenant = _awaitable(tenants.resume_tenant)
+    delete_tenant = _awaitable(tenants.delete_tenant)
+    create_key = _awaitable(tenants.create_key)
+    list_keys = _awaitable(tenants.list_keys)
+    revoke_key = _awaitable(tenants.revoke_key)
     request = _awaitable(operations.request)
 
     async def scroll(

@@ -343,6 +343,7 @@ class GraphQuota(TypedDict):
 
 class Quota(TypedDict):
     tenant_id: str
+    plan: str | None
     collections: Limit
     vectors: Limit
     storage: Limit

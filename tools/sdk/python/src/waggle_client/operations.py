@@ -35,7 +35,7 @@ _TEXT_WEIGHT = 32
 _BATCH_QUERIES_MAX = 100
 
 
-def _write(method: str, target: str, body: object, request_id: str | None) -> Call:
+def write_call(method: str, target: str, body: object, request_id: str | None) -> Call:
     return Call(method, target, None if body is None else encode(body), request_id_or_new(request_id))
 
 
@@ -44,11 +44,25 @@ def with_params(path: str, params: Mapping[str, object]) -> str:
     return f"{path}{'&' if '?' in path else '?'}{urlencode(texts, quote_via=quote)}" if texts else path
 
 
+def all_pages(target: str, member: str) -> Plan[list[Any]]:
+    """The items under `member` of every page. Even an empty page can have a successor."""
+    items: list[Any] = []
+    cursor = None
+    while True:
+        response = yield Call("GET", with_params(target, {"cursor": cursor}))
+        page = response.json()
+        if not isinstance(page, dict) or not isinstance(page.get(member), list):
+            raise ProtocolError(f"The response has no list of {member}", status=response.status)
+        items += page[member]
+        if not (cursor := page.get("next_cursor")):
+            return items
+
+
 def create_collection(
     name: str, *, request_id: str | None = None, **config: Unpack[CollectionConfig]
 ) -> Plan[Collection]:
     """Raises ConflictError if the name is taken."""
-    response = yield _write("POST", "/collections", {"name": name, **config}, request_id)
+    response = yield write_call("POST", "/collections", {"name": name, **config}, request_id)
     return cast(Collection, response.json())
 
 
@@ -67,7 +81,7 @@ def list_collections() -> Plan[list[Collection]]:
 
 
 def delete_collection(name: str, *, request_id: str | None = None) -> Plan[None]:
-    yield _write("DELETE", collection_path(name), None, request_id)
+    yield write_call("DELETE", collection_path(name), None, request_id)
 
 
 def _batches(items: Iterable[object], size: int, bytes_max: int, result: BatchResult) -> Iterator[dict[int, bytes]]:
@@ -216,7 +230,7 @@ def delete(
 def delete_by_filter(collection: str, filter: Filter, *, request_id: str | None = None) -> Plan[int]:
     """Returns the number of deleted points."""
     path = f"{collection_path(collection)}/vectors/delete_by_filter"
-    response = yield _write("POST", path, {"filter": filter, "with_results": False}, request_id)
+    response = yield write_call("POST", path, {"filter": filter, "with_results": False}, request_id)
     return int(response.json()["deleted"])
 
 
@@ -228,7 +242,7 @@ def get(collection: str, id: Id) -> Plan[StoredPoint]:
 
 def update(collection: str, id: Id, *, request_id: str | None = None, **changes: Unpack[Changes]) -> Plan[StoredPoint]:
     """Replaces the given parts of a point. Raises ConflictError if `if_version` does not match."""
-    response = yield _write("POST", "/update", {"collection": collection, "id": id, **changes}, request_id)
+    response = yield write_call("POST", "/update", {"collection": collection, "id": id, **changes}, request_id)
     return read_point(response.json(), None)
 
 

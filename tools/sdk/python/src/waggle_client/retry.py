@@ -41,6 +41,7 @@ class Settings:
     timeout: float
     retries: int
     max_retry_after: float
+    tenant: str | None = None
 
     def __post_init__(self) -> None:
         # The HTTP library would quote an invalid key in its error.
@@ -96,6 +97,8 @@ class Attempts:
         }
         if settings.api_key:
             self.headers["authorization"] = f"Bearer {settings.api_key}"
+        if settings.tenant:
+            self.headers["x-hivehub-user-id"] = str(settings.tenant)
         if call.request_id:
             self.headers["x-waggle-request-id"] = call.request_id
             if settings.write_concern:

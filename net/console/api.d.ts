@@ -89,11 +89,18 @@ declare namespace Api {
 
   type Limit = { limit: number | null; used: number };
   type GraphQuota = Record<"nodes" | "relationships" | "storage", Limit>;
-  type Quota = Record<"storage" | "vectors" | "collections", Limit> & { monthly: Limit & { period_end: string }; graph?: GraphQuota };
-  type Rates = Record<"requests_per_minute" | "requests_per_hour" | "requests_per_day", Limit>;
-  type Statistics = Record<"api_requests" | "search_count" | "vectors_inserted" | "vectors_deleted" | "bytes_in" | "bytes_out", number> & {
-    collections: { name: string; vectors: number; storage: number }[];
-  };
+  type RateWindow = "requests_per_minute" | "requests_per_hour" | "requests_per_day";
+  interface Quota extends Record<"storage" | "vectors" | "collections", Limit> {
+    monthly: Limit & { period_end: string };
+    graph?: GraphQuota;
+    rate_limits: Record<RateWindow, number | null>;
+    plan?: string | null;
+  }
+  type Rates = Record<RateWindow, Limit>;
+  type Counters = Record<"api_requests" | "search_count" | "vectors_inserted" | "vectors_deleted" | "bytes_in" | "bytes_out", number>;
+  type Statistics = Counters & { collections: { name: string; vectors: number; storage: number }[] };
+  type UsageDay = Counters & { day: string; total_cpu_us: number; vector_count: number; storage_bytes: number };
+  type UsageHistory = { from: string; to: string; days: UsageDay[] };
 
   interface Backup {
     id: string;
@@ -162,6 +169,8 @@ declare namespace Api {
   type Replica = { id: string; status: string; lag_operations: number; lag_ms: number; offset: number; last_heartbeat: string | null };
   interface Tenant {
     tenant_id: string;
+    name: string | null;
+    created_at: string | null;
     storage_used_bytes: number;
     offloaded_bytes: number;
     storage_quota_bytes: number | null;
@@ -171,8 +180,7 @@ declare namespace Api {
     leader: string;
   }
   type Cost = { tenant_id: string; total_cpu_us: number; memory_bytes: number; disk_bytes: number };
-  type Costs = { tenants: Cost[]; nodes_missing: string[]; next_cursor?: string };
-  type Tenants = { tenants: Tenant[]; total: number; next_cursor?: string };
+  type TenantWithQuota = Tenant & { quota: Quota };
 
   interface AuditEntry {
     at: string;

@@ -56,5 +56,6 @@ def test_every_page_fits_its_window(make_node):
     acme.ok("POST", "/hub/backups", {"name": "before the import", "format": "native"})
     acme.ok("PUT", "/hub/backups/schedule", {"daily_at": "03:30"})
     assert cluster.any().post("/cluster/backups").status == 202
-    credentials = {"login": cluster.login(), "tenant": ACME, "key": cluster.keys[ACME]}
+    cluster.any().ok("PATCH", f"/cluster/tenants/{ACME}", {"name": "Acme"})
+    credentials = {"login": cluster.login(), "tenant": "Acme", "key": cluster.keys[ACME]}
     browse("pictures.everyPage", cluster.nodes[0], folder=str(SCREENSHOTS), **credentials)

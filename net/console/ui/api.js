@@ -68,6 +68,11 @@ export class Client {
     this.settings = settings;
   }
 
+  /** @param {string} tenant */
+  actingFor(tenant) {
+    return new Client({ ...this.settings, actingFor: tenant });
+  }
+
   /**
    * @param {string} method
    * @param {string} route

@@ -12,9 +12,10 @@ export function count(value) {
 /**
  * @param {number} value
  * @param {string} noun
+ * @param {string} [nouns]
  */
-export function plural(value, noun) {
-  return `${count(value)} ${noun}${value === 1 ? "" : "s"}`;
+export function plural(value, noun, nouns = `${noun}s`) {
+  return `${count(value)} ${value === 1 ? noun : nouns}`;
 }
 
 /** @param {number} value */
@@ -28,6 +29,14 @@ export function bytes(value) {
 /** @param {number} value */
 export function milliseconds(value) {
   return `${sizes.format(value)} ms`;
+}
+
+/** @param {number} microseconds */
+export function duration(microseconds) {
+  const seconds = Number(JSON.stringify(microseconds)) / 1e6;
+  if (seconds < 1) return milliseconds(seconds * 1000);
+  if (seconds < 60) return `${sizes.format(seconds)} s`;
+  return seconds < 3600 ? `${sizes.format(seconds / 60)} min` : `${sizes.format(seconds / 3600)} h`;
 }
 
 /** @param {string} word such as `in_progress` */

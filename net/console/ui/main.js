@@ -1,10 +1,10 @@
 // Signs in, and shows the page that the address names: #/collections/NAME/points?query.
-import { ApiError, Client } from "./api.js";
+import { ApiError, Client, path } from "./api.js";
 import { closeDialogs, toasts } from "./dialogs.js";
 import { fill, h } from "./dom.js";
 import { signInPage } from "./page_sign_in.js";
 import { PAGES, probeAccess } from "./pages.js";
-import { identify, loadSession, saveSession } from "./session.js";
+import { identify, loadSession, saveSession, SHORT_DEADLINE } from "./session.js";
 import { applyTheme, shell } from "./shell.js";
 import { button, emptyState, errorState, loadingState } from "./widgets.js";
 
@@ -51,6 +51,17 @@ function readAddress() {
 }
 
 /**
+ * The banner can do with the id, so a failure is no reason to stop.
+ * @param {Client} api
+ * @param {string} tenant
+ */
+async function nameOf(api, tenant) {
+  /** @type {Api.Tenant | undefined} */
+  const found = await api.send("GET", path`/cluster/tenants/${tenant}`, { headers: SHORT_DEADLINE }).catch(() => undefined);
+  return found?.name;
+}
+
+/**
  * Throws if the node does not accept the session.
  * @param {Session} session
  */
@@ -58,6 +69,7 @@ async function enter(session) {
   const { token, actingFor } = session;
   const who = await identify(new Client({ token }), session);
   const access = await probeAccess(who, new Client({ token, actingFor }), new Client({ token }));
+  const actingName = actingFor && (await nameOf(new Client({ token }), actingFor));
   saveSession(session);
   const pages = PAGES.filter((page) => page.needs.some((need) => access.has(need)));
   /** @param {string | undefined} tenant */
@@ -66,7 +78,7 @@ async function enter(session) {
     history.pushState(null, "", tenant ? "#/collections" : "#/tenants");
     void start();
   };
-  const frame = shell({ pages, who, actingFor, actFor, signOut: token ? () => signOut(session) : undefined });
+  const frame = shell({ pages, who, actingFor, actingName, actFor, signOut: token ? () => signOut(session) : undefined });
   const screenSignal = replaceScreen(frame.element);
   let visit = new AbortController();
 

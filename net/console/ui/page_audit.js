@@ -4,10 +4,12 @@ import { h } from "./dom.js";
 import { plural, time } from "./format.js";
 import { checkbox, field, form, input, submitButton } from "./forms.js";
 import { live } from "./live.js";
+import { TenantNames } from "./tenants.js";
 import { button, emptyState, jsonView, pageHeader, table, warning } from "./widgets.js";
 
 const PAGE_SIZE = 50;
 const REQUESTS_PER_PAGE_MAX = 10;
+const SHOWN_OF_ACTOR_ID = 12;
 
 /**
  * The API cannot leave out public requests, so a page without them may take several.
@@ -35,12 +37,35 @@ function outcome({ status, result }) {
   return h("span", { class: `badge ${status >= 500 ? "bad" : status >= 400 || !status ? "warn" : "good"}` }, [status, result].filter(Boolean).join(" "));
 }
 
+/**
+ * An operator's change of a tenant has a name of its own. Other actions are only a class, such as `write`.
+ * @param {Api.AuditEntry} entry
+ */
+function actionOf(entry) {
+  return entry.action.includes(".") ? entry.action : entry.function || entry.event;
+}
+
+/**
+ * The node matches whole ids, and the column shows a kind and the start of an id.
+ * @param {string | undefined} text
+ * @param {Set<string>} shownIds
+ */
+function wholeActor(text, shownIds) {
+  const last = text?.split(/\s+/).at(-1);
+  const [found, another] = [...shownIds].filter((id) => id.slice(0, SHOWN_OF_ACTOR_ID) === last);
+  if (another) throw new Error(`"${last}" fits several actors; enter the whole ID`);
+  return found ?? text;
+}
+
 /** @param {import("./pages.js").Context} context */
 export function auditPage({ api, access, actingFor, signal }) {
   const seesAll = access.has("tenants") && !actingFor;
+  const tenants = new TenantNames(seesAll ? api : undefined);
+  /** @type {Set<string>} */
+  const actorIds = new Set();
   const action = input({ placeholder: "delete" });
   const actor = input({ placeholder: "Key ID or kind" });
-  const tenant = input({ placeholder: "UUID" });
+  const tenant = input({ placeholder: "Name or ID" });
   const [from, to] = [input({ type: "datetime-local" }), input({ type: "datetime-local" })];
   const withPublic = input();
   const utc = (/** @type {HTMLInputElement} */ control) => (control.value ? new Date(control.value).toISOString() : undefined);
@@ -59,11 +84,12 @@ export function auditPage({ api, access, actingFor, signal }) {
   /** @type {(page: Awaited<ReturnType<typeof loadEntries>>) => import("./dom.js").Content} */
   const render = ({ entries, complete, next }) => {
     const current = cursors;
+    for (const { actor: { id } } of entries) actorIds.add(id);
     const rows = table(entries, [
       ["Time", (entry) => button(time(entry.at), () => openDialog("Audit record", jsonView(entry), "panel"), { class: "link" })],
-      ["Actor", ({ actor: { kind, id } }) => h("span", { title: id }, kind || "anonymous", " ", h("code", { class: "muted" }, id.slice(0, 12)))],
-      seesAll && ["Tenant", ({ tenant_id: id }) => id && h("code", { title: id }, id.slice(0, 8))],
-      ["Function", (entry) => h("code", {}, entry.function || entry.event)],
+      ["Actor", ({ actor: { kind, id } }) => h("span", { title: id }, kind || "anonymous", " ", h("code", { class: "muted" }, id.slice(0, SHOWN_OF_ACTOR_ID)))],
+      seesAll && ["Tenant", ({ tenant_id: id }) => id && tenants.label(id)],
+      ["Action", (entry) => h("code", {}, actionOf(entry))],
       ["Target", (entry) => entry.target, "text"],
       ["Result", outcome],
       ["Address", (entry) => entry.client_ip],
@@ -81,16 +107,20 @@ export function auditPage({ api, access, actingFor, signal }) {
     ];
   };
 
-  const view = live(signal, () => loadEntries(api, query, withPublic.checked, cursors.at(-1)), render);
-  const apply = () => {
-    query = { action: typed(action), actor: typed(actor), tenant_id: typed(tenant), from: utc(from), to: utc(to) };
+  const load = async () => (await Promise.all([loadEntries(api, query, withPublic.checked, cursors.at(-1)), tenants.loaded]))[0];
+  const view = live(signal, load, render);
+  const apply = async () => {
+    await tenants.loaded;
+    const whose = typed(tenant);
+    query = { action: typed(action), actor: wholeActor(typed(actor), actorIds), tenant_id: whose && tenants.resolve(whose), from: utc(from), to: utc(to) };
     return turnTo([]);
   };
-  withPublic.addEventListener("change", apply);
-  const controls = [field("Action or function", action), field("Actor", actor), seesAll && field("Tenant", tenant), field("From", from), field("To", to)];
+  const controls = [field("Action", action), field("Actor", actor), seesAll && field("Tenant", tenant), field("From", from), field("To", to)];
+  const filters = form("toolbar even", apply, [...controls, submitButton("Apply", "")]);
+  withPublic.addEventListener("change", () => filters.requestSubmit());
   return [
     pageHeader("Audit log", "Who did what, newest first.", seesAll && checkbox("Show probes and console files", withPublic)),
-    form("toolbar even", apply, [...controls, submitButton("Apply", "")]),
+    filters,
     view.element,
   ];
 }

@@ -5,6 +5,7 @@ import { h } from "./dom.js";
 import { time } from "./format.js";
 import { codeArea, field, input, select } from "./forms.js";
 import { live } from "./live.js";
+import { TenantNames } from "./tenants.js";
 import { badge, button, copyButton, createButton, emptyState, pageHeader, rowButton, table, tags, warning } from "./widgets.js";
 
 /** @import {Context} from "./pages.js" */
@@ -23,15 +24,17 @@ function showSecret(secret, remark) {
 
 /**
  * @param {Context} context
+ * @param {TenantNames} tenants
  * @param {() => unknown} refresh
  */
-function createKey({ api, who, access, actingFor }, refresh) {
+function createKey({ api, who, access, actingFor }, tenants, refresh) {
   const name = input({ required: true, maxlength: 128 });
   const permission = select([["READ_ONLY", "Read only"], ["READ_WRITE", "Read and write"], ["ADMIN", "Administer"]]);
   const lifetime = select([["7", "In 7 days"], ["30", "In 30 days"], ["90", "In 90 days"], ["365", "In a year"], ["", "Never"]], "90");
   const collections = codeArea({ rows: 2 });
-  const tenant = input({ required: true, placeholder: "UUID" });
+  const tenant = input({ required: true, placeholder: "Name or ID" });
   const submit = async () => {
+    await tenants.loaded;
     const permissions = [permission.value];
     const names = collections.value.split("\n").map((line) => line.trim()).filter(Boolean);
     if (names.length > 0 && permission.value === "ADMIN") throw new Error("A key that is limited to collections can read or write, but not administer");
@@ -41,7 +44,7 @@ function createKey({ api, who, access, actingFor }, refresh) {
       permissions,
       expires_in: lifetime.value ? Number(lifetime.value) * DAY : undefined,
       scopes: names.length > 0 ? names.map((collection) => ({ collection, permissions })) : undefined,
-      tenant_id: actingFor ?? (tenant.value.trim() || undefined),
+      tenant_id: actingFor ?? (tenant.value ? tenants.resolve(tenant.value.trim()) : undefined),
       operator: who.hubIssuesKeys || undefined,
     });
     showSecret(created.api_key);
@@ -95,6 +98,8 @@ function rights({ permissions, scopes, allowed_functions: functions }) {
 /** @param {Context} context */
 export function keysPage(context) {
   const { api, who, access, actingFor, signal } = context;
+  const seesAll = access.has("tenants") && !actingFor;
+  const tenants = new TenantNames(seesAll ? api : undefined);
   const fromHub = who.hubIssuesKeys && Boolean(who.tenant ?? actingFor);
   /** @type {(list: {keys: Api.Key[]}) => HTMLElement} */
   const render = ({ keys }) => {
@@ -102,7 +107,7 @@ export function keysPage(context) {
     if (keys.length === 0) return emptyState("key", "No API keys yet", "Create one for each program that uses this database.");
     const rows = table(keys, [
       ["Name", (key) => [h("strong", {}, key.name), h("small", {}, key.id === who.keyId ? `${key.id} (this session)` : key.id)], "text"],
-      access.has("tenants") && !actingFor && ["Tenant", (key) => (key.tenant_id ? h("code", { title: key.tenant_id }, key.tenant_id.slice(0, 8)) : "–")],
+      seesAll && ["Tenant", (key) => (key.tenant_id ? tenants.label(key.tenant_id) : "–")],
       ["Rights", rights],
       ["Status", (key) => badge(key.rotation_status)],
       ["Last used", (key) => time(key.last_used)],
@@ -111,7 +116,7 @@ export function keysPage(context) {
     ]);
     return h("div", {}, rows, h("footer", {}, "Each node knows only the uses that it has seen since it started."));
   };
-  const view = live(signal, () => api.get("/auth/keys"), render);
-  const create = !fromHub && who.may("T", "auth.keys.create") && createButton("New key", () => createKey(context, view.refresh));
+  const view = live(signal, () => tenants.loaded.then(() => api.get("/auth/keys")), render);
+  const create = !fromHub && who.may("T", "auth.keys.create") && createButton("New key", () => createKey(context, tenants, view.refresh));
   return [pageHeader("API keys", "Give each program its own key, with only the rights it needs.", create), h("div", { class: "card" }, view.element)];
 }

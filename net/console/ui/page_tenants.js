@@ -1,11 +1,13 @@
-// All tenants by usage, with suspension and acting for one.
+// All tenants by usage.
 import { path } from "./api.js";
-import { attempt, confirmAction } from "./dialogs.js";
 import { fill, h } from "./dom.js";
-import { bytes, count, plural } from "./format.js";
+import { bytes, count, duration, plural } from "./format.js";
 import { field, input, select } from "./forms.js";
 import { live } from "./live.js";
-import { badge, button, card, emptyState, pageHeader, quotaBar, rowButton, table, tiles } from "./widgets.js";
+import { tenantPage } from "./page_tenant.js";
+import { createTenant, suspension } from "./tenant_actions.js";
+import { allTenants, nameOrId } from "./tenants.js";
+import { badge, button, card, createButton, emptyState, pageHeader, quotaBar, rowButton, table, tiles } from "./widgets.js";
 
 /** @import {Context} from "./pages.js" */
 
@@ -29,25 +31,26 @@ const ORDERS = {
 /**
  * The API lists by id, so finding the largest takes all of them.
  * @param {import("./api.js").Client} api
+ * @returns {Promise<Row[]>}
  */
 async function loadTenants(api) {
-  /** @type {Row[]} */
-  const all = [];
-  /** @type {string | undefined} */
-  let cursor;
-  do {
-    /** @type {[Api.Tenants, Api.Costs]} */
-    const [page, costs] = await Promise.all([api.get("/cluster/tenants", { limit: 1000, cursor }), api.get("/cluster/costs", { limit: 1000, cursor })]);
-    const costOf = new Map(costs.tenants.map((cost) => [cost.tenant_id, cost]));
-    all.push(...page.tenants.map((tenant) => ({ ...NO_COST, ...costOf.get(tenant.tenant_id), ...tenant })));
-    cursor = page.next_cursor;
-  } while (cursor);
-  return all;
+  /** @type {[Api.Tenant[], Api.Cost[]]} */
+  const [tenants, costs] = await Promise.all([allTenants(api, "/cluster/tenants"), allTenants(api, "/cluster/costs")]);
+  const costOf = new Map(costs.map((cost) => [cost.tenant_id, cost]));
+  return tenants.map((tenant) => ({ ...NO_COST, ...costOf.get(tenant.tenant_id), ...tenant }));
 }
 
 /** @param {Api.Tenant} tenant */
-function storage({ tenant_id: id, storage_used_bytes: used, storage_quota_bytes: quota }) {
-  return quota === null ? bytes(used) : h("span", { class: "gauge" }, `${bytes(used)} of ${bytes(quota)}`, quotaBar(`Storage of ${id}`, used, quota));
+function link(tenant) {
+  const title = nameOrId(tenant);
+  return [h("a", { class: "name whole-row", href: path`#/tenants/${tenant.tenant_id}`, title }, title), tenant.name && h("small", {}, tenant.tenant_id)];
+}
+
+/** @param {Api.Tenant} tenant */
+function storage(tenant) {
+  const { storage_used_bytes: used, storage_quota_bytes: quota } = tenant;
+  const share = quota !== null && h("small", {}, h("span", { class: "gauge short" }, quotaBar(`Storage of ${nameOrId(tenant)}`, used, quota), `of ${bytes(quota)}`));
+  return [bytes(used), share];
 }
 
 /**
@@ -55,17 +58,17 @@ function storage({ tenant_id: id, storage_used_bytes: used, storage_quota_bytes:
  * @param {Api.Tenant} tenant
  * @param {() => unknown} refresh
  */
-function tenantActions({ operatorApi: api, who, actFor }, { tenant_id: id, state }, refresh) {
-  const change = (/** @type {string} */ verb) => api.post(path`/hub/tenant/${id}/${verb}`).then(refresh);
-  const consequence = `All requests of tenant ${id} are rejected until you resume it. Its data is kept.`;
-  const suspend = () => confirmAction({ title: "Suspend this tenant?", consequence, verb: "Suspend tenant", action: () => change("suspend") });
-  const lifecycle = state === "suspended" ? rowButton("Resume", id, () => attempt(() => change("resume"))) : rowButton("Suspend", id, suspend, "danger");
-  return [rowButton("Open", id, () => actFor(id)), who.may("O", "tenant.lifecycle") && lifecycle];
+function tenantActions({ operatorApi: api, who, actFor }, tenant, refresh) {
+  const { verb, action, tone } = suspension(api, tenant, refresh);
+  const name = nameOrId(tenant);
+  return [rowButton("Open", name, () => actFor(tenant.tenant_id)), who.may("O", "tenant.lifecycle") && rowButton(verb, name, action, tone)];
 }
 
 /** @param {Context} context */
 export function tenantsPage(context) {
-  const find = input({ type: "search", placeholder: "Find by ID", "aria-label": "Find by ID" });
+  const { operatorApi: api, who, segments: [chosen], signal } = context;
+  if (chosen) return tenantPage(context, chosen);
+  const find = input({ type: "search", placeholder: "Find by name or ID", "aria-label": "Find by name or ID" });
   const order = select(Object.keys(ORDERS).map((name) => [name, name]));
   const controls = [find, field("Sort by", order)];
   const list = h("div");
@@ -74,29 +77,30 @@ export function tenantsPage(context) {
 
   function showList() {
     const size = ORDERS[order.value] ?? (() => 0);
-    const found = tenants.filter((tenant) => tenant.tenant_id.includes(find.value.trim().toLowerCase())).sort((a, b) => size(b) - size(a));
+    const wanted = find.value.trim().toLowerCase();
+    const found = tenants.filter(({ tenant_id: id, name }) => id.includes(wanted) || name?.toLowerCase().includes(wanted)).sort((a, b) => size(b) - size(a));
     const rows = table(found.slice(0, ROWS_MAX), [
-      ["Tenant", (tenant) => h("code", {}, tenant.tenant_id)],
-      ["State", (tenant) => badge(tenant.state)],
-      ["Leader", (tenant) => tenant.leader],
-      ["Collections", (tenant) => count(tenant.collections), "number"],
-      ["Points", (tenant) => count(tenant.vectors), "number"],
+      ["Tenant", link, "text"],
+      ["State", (tenant) => [badge(tenant.state), tenant.leader && h("small", {}, `Leader ${tenant.leader}`)]],
+      ["Points", (tenant) => [count(tenant.vectors), h("small", {}, plural(tenant.collections, "collection"))], "number"],
       ["Storage", storage, "number"],
-      ["CPU time", (tenant) => `${count(Math.round(tenant.total_cpu_us / 1e6))} s`, "number"],
+      ["CPU time", (tenant) => duration(tenant.total_cpu_us), "number"],
       ["Memory", (tenant) => bytes(tenant.memory_bytes), "number"],
-      ["Disk", (tenant) => bytes(tenant.disk_bytes), "number"],
-      ["In bucket", (tenant) => bytes(tenant.offloaded_bytes), "number"],
+      ["Disk", ({ disk_bytes: disk, offloaded_bytes: bucket }) => [bytes(disk), bucket > 0 && h("small", {}, `${bytes(bucket)} in bucket`)], "number"],
       ["Actions", (tenant) => tenantActions(context, tenant, view.refresh), "buttons"],
     ]);
-    const rest = found.length > ROWS_MAX && h("footer", {}, `The largest ${ROWS_MAX} of ${plural(found.length, "tenant")}. Find the others by ID.`);
-    fill(list, found.length > 0 ? [rows, rest] : emptyState("search", "No tenant has such an ID", "Try a shorter text."));
+    const rest = found.length > ROWS_MAX && h("footer", {}, `The largest ${ROWS_MAX} of ${plural(found.length, "tenant")}. Find the others by name or ID.`);
+    fill(list, found.length > 0 ? [rows, rest] : emptyState("search", "No tenant has such a name or ID", "Try a shorter text."));
   }
   for (const control of [find, order]) control.addEventListener("input", showList);
+
+  const create = who.ownsTenants && who.may("O", "tenant.create") && createButton("New tenant", () => createTenant(api));
 
   /** @param {Row[]} loaded */
   function render(loaded) {
     tenants = loaded;
-    if (tenants.length === 0) return h("div", { class: "card" }, emptyState("tenants", "No tenants yet", "A tenant appears with its first write."));
+    const hint = create ? "Create one, open it, and issue its keys." : "A tenant appears with its first write.";
+    if (tenants.length === 0) return h("div", { class: "card" }, emptyState("tenants", "No tenants yet", hint));
     showList();
     const sum = (/** @type {"vectors" | "storage_used_bytes" | "offloaded_bytes"} */ name) => tenants.reduce((total, tenant) => total + tenant[name], 0);
     const suspended = tenants.filter((tenant) => tenant.state === "suspended").length;
@@ -107,6 +111,6 @@ export function tenantsPage(context) {
     ];
   }
 
-  const view = live(context.signal, () => loadTenants(context.operatorApi), render);
-  return [pageHeader("Tenants", "Open a tenant to see its collections, backups and usage.", button("Refresh", view.refresh)), view.element];
+  const view = live(signal, () => loadTenants(api), render);
+  return [pageHeader("Tenants", "Choose a tenant for its limits and usage, or open it to act for it.", button("Refresh", view.refresh), create), view.element];
 }

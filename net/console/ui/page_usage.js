@@ -1,9 +1,10 @@
 // What the tenant uses of its quotas and rate limits.
 import { unlessRefused } from "./api.js";
 import { h } from "./dom.js";
-import { bytes, count } from "./format.js";
+import { bytes, count, plural } from "./format.js";
 import { live } from "./live.js";
-import { bar, button, card, pageHeader, properties, quotaBar, table, tiles } from "./widgets.js";
+import { quotaTiles, usageByDay } from "./usage.js";
+import { bar, button, card, pageHeader, properties, quotaBar, table } from "./widgets.js";
 
 /** @param {import("./api.js").Client} api */
 async function loadUsage(api) {
@@ -14,27 +15,6 @@ async function loadUsage(api) {
     unlessRefused(api.get("/cluster/usage")),
   ]);
   return { quota, stats: statistics?.stats, rates: usage?.rate_limits };
-}
-
-/**
- * @param {string} name
- * @param {Api.Limit} quota
- * @param {(value: number) => string} format
- * @returns {[string, string, import("./dom.js").Content]}
- */
-function quotaTile(name, { used, limit }, format) {
-  if (limit === null) return [name, format(used), "No limit"];
-  return [name, format(used), [quotaBar(name, used, limit), `of ${format(limit)}${used >= limit ? ": limit reached" : ""}`]];
-}
-
-/** @param {Api.GraphQuota} graph */
-function graphTiles({ nodes, relationships, storage }) {
-  const relevant = [nodes, relationships, storage].some(({ used, limit }) => used > 0 || limit !== null);
-  return relevant && tiles([
-    quotaTile("Graph nodes", nodes, count),
-    quotaTile("Graph relationships", relationships, count),
-    quotaTile("Graph storage", storage, bytes),
-  ]);
 }
 
 /** @param {Api.Rates} rates */
@@ -51,7 +31,7 @@ function rateLimits(rates) {
 /** @param {Api.Statistics} stats */
 function totals(stats) {
   const rows = properties([
-    ["Requests", `${count(stats.api_requests)}, with ${count(stats.search_count)} searches`],
+    ["Requests", `${count(stats.api_requests)}, with ${plural(stats.search_count, "search", "searches")}`],
     ["Points", `${count(stats.vectors_inserted)} inserted, ${count(stats.vectors_deleted)} deleted`],
     ["Traffic", `${bytes(stats.bytes_in)} in, ${bytes(stats.bytes_out)} out`],
   ]);
@@ -69,23 +49,15 @@ function byCollection({ collections }) {
   return collections.length > 0 && card("Storage by collection", rows);
 }
 
-/** @param {Awaited<ReturnType<typeof loadUsage>>} usage */
-function render({ quota, stats, rates }) {
-  return [
-    tiles([
-      quotaTile("Storage", quota.storage, bytes),
-      quotaTile("Points", quota.vectors, count),
-      quotaTile("Collections", quota.collections, count),
-      quotaTile("Requests this month", quota.monthly, count),
-    ]),
-    quota.graph && graphTiles(quota.graph),
-    h("div", { class: "columns" }, rates && rateLimits(rates), stats && totals(stats)),
-    stats && byCollection(stats),
-  ];
-}
-
 /** @param {import("./pages.js").Context} context */
 export function usagePage({ api, signal }) {
+  /** @type {(usage: Awaited<ReturnType<typeof loadUsage>>) => import("./dom.js").Content} */
+  const render = ({ quota, stats, rates }) => [
+    ...quotaTiles(quota),
+    h("div", { class: "columns" }, rates && rateLimits(rates), stats && totals(stats)),
+    stats && byCollection(stats),
+    usageByDay(signal, api),
+  ];
   const view = live(signal, () => loadUsage(api), render);
   return [pageHeader("Usage", "What you use of your quotas. Months end in UTC.", button("Refresh", view.refresh)), view.element];
 }

@@ -53,6 +53,8 @@ export class Identity {
     this.permissions = (me ?? key)?.permissions;
     this.functions = key?.allowed_functions;
     this.hubIssuesKeys = me?.kind === "hub_key";
+    /** Whether tenants are created here, because no HiveHub does it. */
+    this.ownsTenants = false;
   }
 
   /**
@@ -88,6 +90,7 @@ export async function identify(api, session) {
     /** @type {Api.Health | undefined} */
     const health = await api.send("GET", "/cluster/health", options).catch(unknown);
     who.hubIssuesKeys = health !== undefined && health.hivehub_connection !== "disabled" && health.hivehub_protocol !== "sdk";
+    who.ownsTenants = health?.hivehub_connection === "disabled";
   }
   return who;
 }

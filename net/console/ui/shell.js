@@ -29,10 +29,11 @@ export function brand() {
  * @param {Page[]} options.pages
  * @param {import("./session.js").Identity} options.who
  * @param {string | undefined} options.actingFor
+ * @param {string | null | undefined} options.actingName
  * @param {(tenant: undefined) => void} options.actFor
  * @param {(() => unknown) | undefined} options.signOut
  */
-export function shell({ pages, who, actingFor, actFor, signOut }) {
+export function shell({ pages, who, actingFor, actingName, actFor, signOut }) {
   const links = new Map(pages.map((page) => [page, h("a", { href: `#/${page.name}` }, icon(page.icon), page.title)]));
   const sections = [...new Set(pages.map((page) => page.section))].map((section) => [
     h("p", { class: "section" }, section),
@@ -54,7 +55,7 @@ export function shell({ pages, who, actingFor, actFor, signOut }) {
     h(
       "div",
       { class: "acting", role: "status" },
-      h("span", {}, "Acting for tenant ", h("code", {}, actingFor)),
+      h("span", {}, "Acting for tenant ", actingName && [h("strong", {}, h("bdi", {}, actingName)), " "], h("code", {}, actingFor)),
       button("Leave tenant", () => actFor(undefined)),
     );
   const main = h("main", { class: "stack", tabindex: -1 });

@@ -86,7 +86,7 @@ export function properties(pairs) {
 /** @param {[name: string, value: Content, detail?: Content][]} figures */
 export function tiles(figures) {
   const tile = figures.map(([name, value, detail]) =>
-    h("div", {}, h("dt", {}, name), h("dd", { class: "figure" }, value), detail && h("dd", { class: "detail" }, detail)),
+    h("div", {}, h("dt", {}, name), h("dd", { class: typeof value === "string" && value.length > 9 ? "figure long" : "figure" }, value), detail && h("dd", { class: "detail" }, detail)),
   );
   return h("dl", { class: "tiles" }, tile);
 }

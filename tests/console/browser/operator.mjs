@@ -14,19 +14,19 @@ export async function tenantsAndAudit(ui, { login, bySize }) {
   await ui.showsColumn("Points", ["780", "304", "60"]);
   await ui.choose("Sort by", "Collections");
   await shows(async () => (await ui.column("Tenant"))[0], middle);
-  await ui.fill("Find by ID", largest.slice(0, 8));
+  await ui.fill("Find by name or ID", largest.slice(0, 8));
   await ui.showsColumn("Tenant", [largest]);
   // A refresh that ends while the user types keeps the focus and the selection.
   await ui.page.keyboard.press("Control+A");
   await ui.page.getByRole("button", { name: "Refresh" }).dispatchEvent("click");
   await shows(() => ui.page.locator("[aria-busy=true]").count(), 0);
   await ui.page.keyboard.type(largest.slice(0, 6));
-  assert.equal(await ui.page.getByLabel("Find by ID").inputValue(), largest.slice(0, 6));
+  assert.equal(await ui.page.getByLabel("Find by name or ID").inputValue(), largest.slice(0, 6));
   await ui.click(`Suspend ${largest}`);
   await ui.submit("Suspend tenant");
   await ui.showsColumn("State", ["Suspended"]);
   await ui.click(`Resume ${largest}`);
-  await ui.fill("Find by ID", "");
+  await ui.fill("Find by name or ID", "");
   await ui.page.getByRole("button", { name: `Suspend ${largest}` }).waitFor();
   await ui.click(`Suspend ${smallest}`);
   await ui.submit("Suspend tenant");
@@ -55,12 +55,12 @@ export async function tenantsAndAudit(ui, { login, bySize }) {
 
   await ui.follow("Audit log");
   await ui.showsText(/Page 1/);
-  assert(!(await ui.column("Function")).includes("console"));
+  assert(!(await ui.column("Action")).includes("console"));
   const newest = await ui.page.locator("tbody time").last().getAttribute("datetime");
   await ui.click("Older");
   await ui.showsText(/Page 2/);
   assert((await ui.page.locator("tbody time").first().getAttribute("datetime")) <= newest);
-  await ui.fill("Action or function", "delete_collection");
+  await ui.fill("Action", "delete_collection");
   await ui.fill("Tenant", smallest);
   await ui.click("Apply");
   await ui.showsColumn("Target", ["absent"]);
@@ -70,9 +70,9 @@ export async function tenantsAndAudit(ui, { login, bySize }) {
   await ui.fill("To", "2001-01-01T00:00");
   await ui.click("Apply");
   await ui.showsText(/No records/);
-  for (const [label, text] of [["To", ""], ["Tenant", ""], ["Action or function", "console"]]) await ui.fill(label, text);
+  for (const [label, text] of [["To", ""], ["Tenant", ""], ["Action", "console"]]) await ui.fill(label, text);
   await ui.click("Show probes and console files", "checkbox");
-  await shows(async () => distinct(await ui.column("Function")), ["console"]);
+  await shows(async () => distinct(await ui.column("Action")), ["console"]);
 }
 
 export async function nodesAndJobs(ui, { login }) {

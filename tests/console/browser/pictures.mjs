@@ -44,7 +44,12 @@ export async function everyPage(ui, { login, tenant, key, folder }) {
   await visit("jobs", "jobs", /Completed/);
   await visit("audit", "audit", /Page 1/);
   await visit("tenants", "tenants", /By usage/);
-  await ui.click(`Open ${tenant}`);
+  await ui.click("New tenant");
+  await picture("new-tenant", /Graph storage/);
+  await ui.submit("Cancel");
+  await ui.follow(tenant);
+  await picture("tenant", /By day/);
+  await ui.click("Open");
   await picture("collections", /All collections/);
   await ui.click("New collection");
   await picture("new-collection", /Quantization/);

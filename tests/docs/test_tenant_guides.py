@@ -108,7 +108,7 @@ def test_the_sdk_guide(shell):
     shell.run(block("multi-tenant", "--operator"))
     shell.python(
         block("multi-tenant", "import Client"),
-        block("multi-tenant", "x-hivehub-user-id"),
+        block("multi-tenant", "tenant=ACME"),
         block("multi-tenant", "import QuotaExceededError"),
         block("multi-tenant", "import RateLimitError"),
         block("multi-tenant", "import PermissionDeniedError"),

@@ -238,9 +238,12 @@ def test_lists_are_read_to_their_last_page(sdk, serve):
     calls = [{"method": "PUT", "path": "/api/usage", "body": body, "status": 422}]
     times = dict.fromkeys(("period_end", "sent_at"), "2027-01-06T05:00:00.000Z")
     facts = {"tenant_id": TENANT, "protocol": "sdk", "outcome": "rejected", "error": "No", "body": body, "calls": calls}
-    server = serve(response({"reports": [], "next_cursor": "c"}), response({"reports": [facts | times]}), response({}))
+    pages = [{"reports": [], "unavailable": [OTHER], "next_cursor": "c"}, {"reports": [facts | times]}, {}]
+    server = serve(*map(response, pages))
     sdk.connect(server.url)
-    (report,) = sdk.ok("cluster_usage_reports")
+    everybody = sdk.ok("cluster_usage_reports")
+    (report,) = everybody["reports"]
+    assert everybody["unreadable"] == [OTHER]
     assert {name: report[name] for name in facts} == facts
     assert server.requests[0].path == "/cluster/usage/reports"
     sdk.fails("Protocol", "list_tenants")

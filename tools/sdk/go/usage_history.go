@@ -96,6 +96,13 @@ type UsageReport struct {
 	Calls   []HubCall       `json:"calls"`
 }
 
+// ClusterReports are the reports of all tenants.
+type ClusterReports struct {
+	Reports []UsageReport `json:"reports"`
+	// Unreadable has the ids of the tenants whose reports are missing.
+	Unreadable []string `json:"unreadable"`
+}
+
 // UsageByDay returns the tenant's usage.
 func (c *Client) UsageByDay(ctx context.Context, period Period) (UsageHistory, error) {
 	return read[UsageHistory](c.get(ctx, period.target("/hub/usage/days")))
@@ -124,6 +131,7 @@ func (c *Client) UsageReports(ctx context.Context, period Period) ([]UsageReport
 }
 
 // ClusterUsageReports is [Client.UsageReports] of every tenant, for an operator.
-func (c *Client) ClusterUsageReports(ctx context.Context, period Period) ([]UsageReport, error) {
-	return allPages[UsageReport](ctx, c, period.target("/cluster/usage/reports"), "reports")
+func (c *Client) ClusterUsageReports(ctx context.Context, period Period) (ClusterReports, error) {
+	reports, unreadable, err := readPages[UsageReport](ctx, c, period.target("/cluster/usage/reports"), "reports")
+	return ClusterReports{reports, unreadable}, err
 }

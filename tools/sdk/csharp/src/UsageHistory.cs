@@ -56,3 +56,6 @@ public sealed record UsageReport(
     JsonNode? Body,
     string? Error = null,
     IReadOnlyList<HubCall>? Calls = null);
+
+/// <summary>Unreadable has the tenants whose reports are missing.</summary>
+public sealed record ClusterReports(IReadOnlyList<UsageReport> Reports, IReadOnlyList<Guid> Unreadable);

@@ -111,8 +111,11 @@ public sealed partial class WaggleClient
         AllPagesAsync<UsageReport>(InPeriod("/hub/usage/reports", period), cancellationToken);
 
     /// <summary><see cref="UsageReportsAsync"/> of every tenant, for an operator.</summary>
-    public Task<IReadOnlyList<UsageReport>> ClusterUsageReportsAsync(Period? period = null, CancellationToken cancellationToken = default) =>
-        AllPagesAsync<UsageReport>(InPeriod("/cluster/usage/reports", period), cancellationToken);
+    public async Task<ClusterReports> ClusterUsageReportsAsync(Period? period = null, CancellationToken cancellationToken = default)
+    {
+        var (reports, unavailable) = await ReadPagesAsync<UsageReport>(InPeriod("/cluster/usage/reports", period), cancellationToken).ConfigureAwait(false);
+        return new(reports, unavailable);
+    }
 
     private static string InPeriod(string path, Period? period)
     {
@@ -121,23 +124,27 @@ public sealed partial class WaggleClient
         return WithDay(WithDay(path, "from", period?.FirstDay), "to", period?.LastDay);
     }
 
-    /// <summary>The items of every page. Even an empty page can have a successor.</summary>
-    private async Task<IReadOnlyList<T>> AllPagesAsync<T>(string target, CancellationToken cancellationToken)
+    private async Task<IReadOnlyList<T>> AllPagesAsync<T>(string target, CancellationToken cancellationToken) =>
+        (await ReadPagesAsync<T>(target, cancellationToken).ConfigureAwait(false)).Items;
+
+    /// <summary>The items of every page, and the tenants that the node had to leave out. Even an empty page can have a successor.</summary>
+    private async Task<(List<T> Items, List<Guid> Unavailable)> ReadPagesAsync<T>(string target, CancellationToken cancellationToken)
     {
-        var all = new List<T>();
+        var (all, unavailable) = (new List<T>(), new List<Guid>());
         for (var next = target; ;)
         {
             var response = await SendAsync(Call.Get(next), cancellationToken).ConfigureAwait(false);
             var page = response.Json<ListReply<T>>();
             all.AddRange(page.Tenants ?? page.Keys ?? page.Reports ?? throw response.Unexpected());
+            unavailable.AddRange(page.Unavailable ?? []);
             if (page.NextCursor is null)
             {
-                return all;
+                return (all, unavailable);
             }
             next = Wire.WithParams(target, [new("cursor", page.NextCursor)]);
         }
     }
 
-    private sealed record ListReply<T>(T[]? Tenants = null, T[]? Keys = null, T[]? Reports = null, string? NextCursor = null);
+    private sealed record ListReply<T>(T[]? Tenants = null, T[]? Keys = null, T[]? Reports = null, Guid[]? Unavailable = null, string? NextCursor = null);
     private sealed record UsageRow(Guid TenantId, UsageCounters? Earlier = null, UsageDay[]? Days = null, UsageCounters? Total = null, string Error = "");
 }

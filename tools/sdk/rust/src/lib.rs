@@ -47,7 +47,7 @@ pub use tenants::{Erasure, ErasureOptions, LimitName, Limits, Tenant, TenantOpti
 pub use upsert::{Chunking, NewPoint, Point};
 pub use usage::{GraphQuota, Limit, Quota, Usage};
 pub use usage_history::{
-    ClusterUsage, HubCall, Period, UnreadableUsage, UsageCounters, UsageDay, UsageHistory, UsageReport,
+    ClusterReports, ClusterUsage, HubCall, Period, UnreadableUsage, UsageCounters, UsageDay, UsageHistory, UsageReport,
 };
 pub use values::{Id, Selection, Sparse, Vector};
 pub use wire::{Response, path_segment};

@@ -113,6 +113,14 @@ pub struct UsageReport {
     pub calls: Vec<HubCall>,
 }
 
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct ClusterReports {
+    pub reports: Vec<UsageReport>,
+    /// The ids of the tenants whose reports are missing.
+    pub unreadable: Vec<String>,
+}
+
 impl Client {
     /// The tenant's usage.
     pub fn usage_by_day(&self, period: &Period) -> Result<UsageHistory> {
@@ -143,7 +151,8 @@ impl Client {
     }
 
     /// [`Client::usage_reports`] of every tenant, for an operator.
-    pub fn cluster_usage_reports(&self, period: &Period) -> Result<Vec<UsageReport>> {
-        self.all_pages(&period.target("/cluster/usage/reports"))
+    pub fn cluster_usage_reports(&self, period: &Period) -> Result<ClusterReports> {
+        let all = self.read_pages(&period.target("/cluster/usage/reports"))?;
+        Ok(ClusterReports { reports: all.items, unreadable: all.unavailable })
     }
 }

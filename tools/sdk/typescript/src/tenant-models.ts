@@ -171,3 +171,9 @@ export interface UsageReport {
   body: unknown;
   calls?: HubCall[];
 }
+
+export interface ClusterReports {
+  reports: UsageReport[];
+  /** The ids of the tenants whose reports are missing. */
+  unreadable: string[];
+}

@@ -116,20 +116,26 @@ export abstract class TenantMethods {
   }
 
   /** `usageReports` of every tenant, for an operator. */
-  clusterUsageReports(period: models.Period = {}): Promise<models.UsageReport[]> {
-    return this.#allPages(inPeriod("/cluster/usage/reports", period), "reports");
+  async clusterUsageReports(period: models.Period = {}): Promise<models.ClusterReports> {
+    const pages = await this.#pages(inPeriod("/cluster/usage/reports", period), "reports");
+    const reports = pages.flatMap((page) => page.reports as models.UsageReport[]);
+    return { reports, unreadable: pages.flatMap((page) => (page.unavailable ?? []) as string[]) };
   }
 
-  /** The items under `member` of every page. Even an empty page can have a successor. */
   async #allPages<Item>(target: string, member: string): Promise<Item[]> {
-    const items: Item[] = [];
+    return (await this.#pages(target, member)).flatMap((page) => page[member] as Item[]);
+  }
+
+  /** Every page of a list of `member`. Even an empty page can have a successor. */
+  async #pages(target: string, member: string): Promise<Record<string, unknown>[]> {
+    const pages = [];
     let cursor: unknown;
     do {
       const response = await this.send({ method: "GET", target: withParams(target, { cursor }) });
       const page = read<Record<string, unknown>>(response, member);
-      items.push(...(page[member] as Item[]));
+      pages.push(page);
       cursor = page.nextCursor;
     } while (cursor);
-    return items;
+    return pages;
   }
 }

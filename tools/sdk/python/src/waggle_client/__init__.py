@@ -69,6 +69,7 @@ from .models import (
     VectorConfig,
 )
 from .tenant_models import (
+    ClusterReports,
     ClusterUsage,
     Erasure,
     HubCall,
@@ -97,6 +98,7 @@ __all__ = [
     "Changes",
     "Chunking",
     "Client",
+    "ClusterReports",
     "ClusterUsage",
     "Collection",
     "CollectionConfig",

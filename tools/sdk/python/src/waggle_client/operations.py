@@ -44,18 +44,23 @@ def with_params(path: str, params: Mapping[str, object]) -> str:
     return f"{path}{'&' if '?' in path else '?'}{urlencode(texts, quote_via=quote)}" if texts else path
 
 
-def all_pages(target: str, member: str) -> Plan[list[Any]]:
-    """The items under `member` of every page. Even an empty page can have a successor."""
-    items: list[Any] = []
+def read_pages(target: str, member: str) -> Plan[list[dict[str, Any]]]:
+    """Every page of a list of `member`. Even an empty page can have a successor."""
+    pages = []
     cursor = None
     while True:
         response = yield Call("GET", with_params(target, {"cursor": cursor}))
         page = response.json()
         if not isinstance(page, dict) or not isinstance(page.get(member), list):
             raise ProtocolError(f"The response has no list of {member}", status=response.status)
-        items += page[member]
+        pages.append(page)
         if not (cursor := page.get("next_cursor")):
-            return items
+            return pages
+
+
+def all_pages(target: str, member: str) -> Plan[list[Any]]:
+    pages = yield from read_pages(target, member)
+    return [item for page in pages for item in page[member]]
 
 
 def create_collection(

@@ -172,3 +172,10 @@ class UsageReport(TypedDict):
     error: NotRequired[str]
     body: Any
     calls: NotRequired[list[HubCall]]
+
+
+class ClusterReports(TypedDict):
+    """`unreadable` has the ids of the tenants whose reports are missing."""
+
+    reports: list[UsageReport]
+    unreadable: list[str]

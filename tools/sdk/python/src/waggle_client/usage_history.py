@@ -3,8 +3,8 @@
 from datetime import date
 from typing import TypeAlias, cast
 
-from .operations import Plan, all_pages, with_params
-from .tenant_models import ClusterUsage, UsageHistory, UsageReport
+from .operations import Plan, all_pages, read_pages, with_params
+from .tenant_models import ClusterReports, ClusterUsage, UsageHistory, UsageReport
 from .wire import Call
 
 #: A day in UTC. A string is YYYY-MM-DD.
@@ -34,6 +34,8 @@ def usage_reports(*, first_day: Day = None, last_day: Day = None) -> Plan[list[U
     return all_pages(_in_period("/hub/usage/reports", first_day, last_day), "reports")
 
 
-def cluster_usage_reports(*, first_day: Day = None, last_day: Day = None) -> Plan[list[UsageReport]]:
+def cluster_usage_reports(*, first_day: Day = None, last_day: Day = None) -> Plan[ClusterReports]:
     """`usage_reports` of every tenant, for an operator."""
-    return all_pages(_in_period("/cluster/usage/reports", first_day, last_day), "reports")
+    pages = yield from read_pages(_in_period("/cluster/usage/reports", first_day, last_day), "reports")
+    unreadable = [tenant for page in pages for tenant in page.get("unavailable", [])]
+    return {"reports": [report for page in pages for report in page["reports"]], "unreadable": unreadable}

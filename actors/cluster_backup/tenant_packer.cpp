@@ -7,8 +7,10 @@
 #include "base/checksum.hpp"
 #include "storage/apply/account.hpp"
 #include "storage/apply/records.hpp"
+#include "storage/apply/usage_history.hpp"
 #include "storage/apply/write_overlay.hpp"
 #include "storage/backup/native_writer.hpp"
+#include "storage/format_gate.hpp"
 #include "storage/log/operation.hpp"
 
 namespace waggle {
@@ -142,6 +144,11 @@ tenant_packer::reply<void> tenant_packer::unpack(std::string backup, saved_tenan
   if (saved.has_file())
     if (const auto brought = co_await bring_collections(saved, std::move(from)); !brought) co_return brought;
   if (const auto used = co_await bring_usage(backup, saved); !used) co_return used;
+  // The backup has totals but no days: neither they nor the restored points are usage of today.
+  if (format_gate::allows(format_gate::release_0_4)) {
+    operation restart = usage_history::restart_step();
+    if (const auto undated = co_await enter_alone(with_.book, saved.tenant, std::move(restart)); !undated) co_return undated;
+  }
   co_return co_await settle_usage(saved.tenant);
 }
 

@@ -8,6 +8,7 @@ metering::metering(const parts& with)
                with.move_epoch}),
       writer(with.node.rt, with.book, meter, ledgers, with.node.accounts, with.config.tenancy.idle_hibernate_seconds),
       at_hub(with.node.rt, with.book, with.records, with.node.time),
+      archive(with.node, with.peers, with.book, with.roll, writer, with.config.metering),
       with_(with),
       recount_(with.node.rt, with.node.kv, with.node.time, with.metrics) {}
 
@@ -23,20 +24,22 @@ void metering::connect(hub_api& hub, const ledger_identity& identity, const eras
   const auto overdue_ms = config.usage_report_interval_seconds * 2 * 1000;
   unacked = std::make_unique<unacked_usage>(with_.node.time, overdue_ms, with_.config.metrics.tenant_labels != "none",
                                             with_.metrics);
-  rounds_.emplace(
-      reporting_services{rt, hub, with_.book, with_.roll, with_.node.time, config, identity, erased, *unacked, at_hub},
-      writer, with_.records);
+  rounds_.emplace(reporting_services{rt, hub, with_.book, with_.roll, with_.node.time, config, identity, erased,
+                                     *unacked, at_hub, archive},
+                  writer, with_.records);
 }
 
 result<void> metering::start() {
   writer.start();
   recount_.start();
+  archive.start();
   if (operations) operations->start();
   return rounds_ ? rounds_->start() : result<void>();
 }
 
 void metering::stop() {
   recount_.stop();
+  archive.stop();
   writer.stop();
   if (rounds_) rounds_->stop();
   if (operations) operations->stop();

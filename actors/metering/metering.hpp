@@ -3,6 +3,7 @@
 #include "actors/metering/growth_adviser.hpp"
 #include "actors/metering/hub_accounts.hpp"
 #include "actors/metering/operation_log.hpp"
+#include "actors/metering/usage_archive.hpp"
 #include "actors/metering/usage_recount.hpp"
 #include "actors/metering/usage_rounds.hpp"
 #include "actors/protocol/services.hpp"
@@ -21,6 +22,7 @@ class metering {
     const settings& config;
     metric_registry& metrics;
     decltype(ledger_services::move_epoch) move_epoch;
+    peer_rpc* peers = nullptr;  ///< null on a single node
   };
   explicit metering(const parts& with);
   /// Before `start`, and after the log is replayed.
@@ -34,6 +36,7 @@ class metering {
   quota_ledgers ledgers;
   usage_writer writer;
   hub_accounts at_hub;
+  usage_archive archive;
   std::unique_ptr<growth_adviser> adviser;    ///< null without hub.use_check_quota
   std::unique_ptr<operation_log> operations;  ///< null without hub.logs.enabled
   std::unique_ptr<unacked_usage> unacked;     ///< null without HiveHub

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/text_out.hpp"
 #include "storage/format_gate.hpp"
 
 namespace waggle {
@@ -17,6 +18,24 @@ hub_totals totals_at(const tenant_id& tenant, const usage_mark& mark, const repo
   if (had_graph || mark.graph.bytes > 0)
     totals.graph = graph_totals{mark.graph.nodes, mark.graph.relationships, mark.graph.bytes};
   return totals;
+}
+
+/// For the usage history, with the names of a report under hub.protocol: paths.
+std::string totals_json(const hub_totals& totals) {
+  std::string out;
+  json_writer w(out);
+  w.begin_object().member("vector_count", totals.all.vectors).member("storage_bytes", totals.all.bytes);
+  if (const auto& graph = totals.graph) {
+    w.key("graph").begin_object().member("node_count", graph->nodes).member("relationship_count", graph->relationships);
+    w.member("storage_bytes", graph->bytes).end_object();
+  }
+  w.key("collections").begin_array();
+  for (const auto& one : totals.collections) {
+    w.begin_object().member("collection_name", one.name).member("vector_count", one.totals.vectors);
+    w.member("storage_bytes", one.totals.bytes).end_object();
+  }
+  w.end_array().end_object();
+  return out;
 }
 
 /// Only a commit stores the graph's limits, and they outlast the graph.
@@ -57,7 +76,7 @@ hub_api::reply<void> report_with_claims(const reporting_services& with, hub_tota
 }  // namespace
 
 hub_api::reply<void> report_changed_totals(const reporting_services& with, tenant_id tenant,
-                                           const tenant_record& account) {
+                                           const tenant_record& account, usage_history::sent_report& sent) {
   const auto newest = co_await with.roll.newest(tenant);
   if (!newest) co_return newest.error();
   if (!*newest) co_return failure(ec::conflict);
@@ -66,6 +85,11 @@ hub_api::reply<void> report_changed_totals(const reporting_services& with, tenan
   auto totals = totals_at(tenant, (*newest)->mark, (*newest)->held, had_graph);
   hub_api::totals_source source;
   source.dimensions = [&] { return with.roll.dimensions(tenant); };
+  sent.sdk = true;
+  sent.body = totals_json(totals);
+  source.sent = [&sent](std::string_view method, const std::string& path, const std::string& body, int status) {
+    sent.calls.push_back({std::string(method), path, body, status});
+  };
   source.is_current = [&] { return with.book.groups().leads(tenant) && with.erased(tenant) != erasure::going_on; };
   co_return co_await report_with_claims(with, std::move(totals), std::move(source), account.reported.position > 0);
 }

@@ -15,16 +15,18 @@
 namespace waggle {
 namespace {
 
-hub_api::reply<void> send_report(const reporting_services& with, tenant_id tenant, const tenant_record& account) {
+hub_api::reply<void> send_report(const reporting_services& with, tenant_id tenant, const tenant_record& account,
+                                 usage_history::sent_report& sent) {
   const auto as_totals = co_await with.hub.takes_totals();
   if (!as_totals) co_return as_totals.error();
-  if (*as_totals) co_return co_await report_changed_totals(with, tenant, account);
+  if (*as_totals) co_return co_await report_changed_totals(with, tenant, account, sent);
   const auto held = co_await with.roll.reported(tenant, account.reporting->position);
   if (!held) co_return held.error();
   const auto restore = co_await with.at_hub.last_restore();
   if (!restore) co_return restore.error();
   if (!with.book.groups().leads(tenant)) co_return failure(ec::conflict);
   auto report = *make_report(with.identity.after_restore(restore->restored_ms), tenant, account, *held);
+  sent.body = report.body;
   co_return co_await with.hub.report_usage(tenant, std::move(report.body), std::move(report.idempotency_key));
 }
 
@@ -51,8 +53,16 @@ hub_api::reply<bool> report_once(const reporting_services& with, tenant_id tenan
   if (!account.reporting) co_return false;
   const auto position = account.reporting->position;
   if (!groups.leads(tenant)) co_return false;
-  const auto taken = co_await send_report(with, tenant, account);
+  const auto erased_before = with.erased(tenant);
+  usage_history::sent_report sent{.id = {account.reporting->time_ms, position}};
+  const auto taken = co_await send_report(with, tenant, account, sent);
   if (!taken && !groups.leads(tenant)) co_return false;
+  if (!sent.body.empty() && erased_before != erasure::going_on && with.erased(tenant) == erased_before) {
+    const auto recorded = co_await with.archive.record(tenant, std::move(sent), taken);
+    // A tenant's damaged history must not hold up its bill.
+    const auto why = recorded ? ec::ok : recorded.error().code;
+    if (taken && why != ec::ok && why != ec::corrupt_data && why != ec::tenant_unavailable) co_return recorded.error();
+  }
   // Nobody is left to bill once both sides have deleted the user.
   if (!taken && !(taken.error().code == ec::tenant_not_found && with.erased(tenant) == erasure::done)) co_return taken.error();
   log_event(log_level::debug, "usage", "Usage report sent", {{"tenant", to_string(tenant)}, {"position", position}});

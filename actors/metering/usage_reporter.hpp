@@ -8,6 +8,7 @@
 #include "actors/client/tenant_roll.hpp"
 #include "actors/metering/hub_accounts.hpp"
 #include "actors/metering/unacked_usage.hpp"
+#include "actors/metering/usage_archive.hpp"
 #include "actors/metering/usage_report.hpp"
 #include "actors/protocol/hub_api.hpp"
 #include "actors/runtime/async_semaphore.hpp"
@@ -35,6 +36,7 @@ struct reporting_services {
   erasure_of erased;
   unacked_usage& unacked;
   hub_accounts& at_hub;
+  usage_archive& archive;
   async_semaphore lanes{reports_in_flight_max};
 };
 

@@ -41,6 +41,8 @@ class hub_api {
     std::function<reply<dimension_map>()> dimensions;  ///< by name; asked only if a collection has to be registered
     std::function<bool()> is_current;                  ///< false ends the report: newer totals may be on their way
     std::function<reply<void>(const record_claims&)> keep_claims;  ///< durable when it succeeds
+    /// If set, it is told of each call that changes something at HiveHub. Status 0: there was no response.
+    std::function<void(std::string_view method, const std::string& path, const std::string& body, int status)> sent;
   };
   /// Replaces `report_usage` under hub.protocol: sdk. Makes HiveHub's figures equal these, whatever they were.
   virtual reply<void> report_totals(const hub_totals& totals, const totals_source& source) = 0;

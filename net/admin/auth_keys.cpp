@@ -106,9 +106,12 @@ answer auth_rotate_key(identity_context& c) {
   const auto rotated = co_await c.identity->keys().rotate(*c.who, c.scope.path_value(0));
   if (!rotated) co_return rotated.error();
   std::string out;
-  json_writer(out).begin_object().member("old_key_id", c.scope.path_value(0))
+  json_writer w(out);
+  w.begin_object().member("old_key_id", c.scope.path_value(0))
       .member("new_key_id", rotated->fresh.key->id).member("new_token", rotated->fresh.text)
-      .member("grace_until", rotated->grace_until).end_object();
+      .member("grace_until", rotated->grace_until);
+  if (const auto& tenant = rotated->fresh.key->record.tenant) w.member("tenant_id", to_string(*tenant));
+  w.end_object();
   co_return json_response(std::move(out));
 }
 
@@ -118,7 +121,9 @@ answer auth_revoke_key(identity_context& c) {
   if (!done) co_return done.error();
   std::string out;
   json_writer w(out);
-  w.begin_object().member("status", "ok").member("message", "The key is revoked").key("also_revoked").begin_array();
+  w.begin_object().member("status", "ok").member("message", "The key is revoked");
+  if (const auto& tenant = done->front()->record.tenant) w.member("tenant_id", to_string(*tenant));
+  w.key("also_revoked").begin_array();
   for (std::size_t i = 1; i < done->size(); ++i)
     w.begin_object().member("id", (*done)[i]->id).member("name", (*done)[i]->record.name).end_object();
   w.end_array().end_object();

@@ -10,6 +10,15 @@ http_response user_answer(const live_user& user) {
   write_user(w, user);
   return json_response(std::move(out));
 }
+
+http_response changed_user_answer(const live_user_ptr& user, std::string_view message) {
+  std::string out;
+  json_writer w(out);
+  w.begin_object().member("status", "ok").member("message", message);
+  if (user && user->record.tenant) w.member("tenant_id", to_string(*user->record.tenant));
+  w.end_object();
+  return json_response(std::move(out));
+}
 }  // namespace
 
 answer auth_create_user(identity_context& c) {
@@ -36,9 +45,10 @@ answer auth_list_users(identity_context& c) {
 
 answer auth_delete_user(identity_context& c) {
   if (!c.identity) co_return no_local_identity();
+  const auto user = c.identity->book().find_user(c.scope.path_value(0));
   const auto done = co_await c.identity->users().erase(*c.who, c.scope.path_value(0));
   if (!done) co_return done.error();
-  co_return json_response(R"({"status":"ok","message":"The user is deleted"})");
+  co_return changed_user_answer(user, "The user is deleted");
 }
 
 /// One's own with the password that it replaces; anybody's as operator.
@@ -62,7 +72,7 @@ answer auth_set_password(identity_context& c) {
   }
   const auto done = co_await c.identity->users().set_password(*c.who, username, std::move(password));
   if (!done) co_return done.error();
-  co_return json_response(R"({"status":"ok","message":"The password is changed; log in again"})");
+  co_return changed_user_answer(c.identity->book().find_user(username), "The password is changed; log in again");
 }
 
 }  // namespace waggle::rest

@@ -3,7 +3,7 @@ admin_lib = static_library('waggle_admin',
   custom_target(kwargs: async_unit, output: 'admin.unity.cpp', input: [
     'backup_routes.cpp', 'cluster_backup_routes.cpp', 'job_routes.cpp', 'past_routes.cpp', 'schedule_routes.cpp',
     'transfer_routes.cpp', 'migration.cpp', 'new_owner.cpp', 'routes.cpp', 'services.cpp', 'audit.cpp',
-    'billing.cpp', 'cluster.cpp', 'offload.cpp', 'exports.cpp', 'file_download.cpp', 'tenant_catalog.cpp']),
+    'billing.cpp', 'cluster.cpp', 'offload.cpp', 'usage_history.cpp', 'exports.cpp', 'file_download.cpp', 'tenant_catalog.cpp']),
   custom_target(kwargs: async_unit, output: 'accounts.unity.cpp', input: [
     'compaction.cpp', 'replication.cpp', 'usage_shapes.cpp', 'auth_addresses.cpp', 'auth_keys.cpp', 'auth_sessions.cpp', 'auth_users.cpp',
     'auth_wire.cpp', 'encryption.cpp', 'keys.cpp', 'nodes.cpp', 'quota_override.cpp', 'shard_moves.cpp', 'tenants.cpp', 'usage.cpp',

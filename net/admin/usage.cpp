@@ -16,9 +16,12 @@ boost::asio::awaitable<result<tenant_record>> fresh_account(usage_context& c) {
   co_return co_await c.db.account(c.scope);
 }
 
-/// Rule U (rest.md §7): a tenant asks for itself. Whoever acts for a tenant is that tenant here.
-result<void> check_user(usage_context& c, std::string_view parameter = "user_id") {
-  const auto text = c.http().parameter(parameter);
+std::string user_of(usage_context& c) { return to_string(c.scope.who().tenant()); }
+
+}  // namespace
+
+result<void> check_own_user(handler_context& c) {
+  const auto text = c.http().parameter("user_id");
   if (!text) return {};
   tenant_id user;
   if (!parse_uuid(*text, user.bytes)) return failure(ec::invalid_user_id);
@@ -26,12 +29,8 @@ result<void> check_user(usage_context& c, std::string_view parameter = "user_id"
   return {};
 }
 
-std::string user_of(usage_context& c) { return to_string(c.scope.who().tenant()); }
-
-}  // namespace
-
 answer usage_statistics(usage_context& c) {
-  if (auto own = check_user(c); !own) co_return own.error();
+  if (auto own = check_own_user(c); !own) co_return own.error();
   auto account = co_await fresh_account(c);
   if (!account) co_return account.error();
   auto all = co_await c.db.list(c.scope);
@@ -69,7 +68,7 @@ ops::reply<quota_sections> current_quotas(usage_route_services services, handler
 }
 
 answer usage_quota(usage_context& c) {
-  if (auto own = check_user(c); !own) co_return own.error();
+  if (auto own = check_own_user(c); !own) co_return own.error();
   auto account = co_await fresh_account(c);
   if (!account) co_return account.error();
   const auto limits = co_await c.limits.find(c.scope.who().tenant());

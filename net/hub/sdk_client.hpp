@@ -52,6 +52,9 @@ class client {
   using body_reader = std::function<result<void>(std::string_view)>;
   /// Returns the status: 2xx, whose body `read` has accepted, or a rejection.
   reply<int> send(hub_line& line, request what, body_reader read, hub_call how);
+  /// The same for a call that changes something at HiveHub, which `source` is told of.
+  reply<int> send_change(const hub_api::totals_source& source, hub_line& line, request what, body_reader read,
+                         hub_call how);
   /// TENANT_NOT_FOUND for an unknown user.
   reply<collection_list> list(hub_line& line, tenant_id user, std::string trace = {});
   /// Names the user or one of its projects, whichever HiveHub takes.
@@ -76,7 +79,7 @@ class client {
   reply<void> report_vectors(const hub_totals& totals, const hub_api::totals_source& source);
   /// Zero if HiveHub has no graph database for the user.
   reply<graph_totals> graph_held(tenant_id user);
-  reply<void> put_graph(tenant_id user, graph_totals figures, bool repeatable);
+  reply<void> put_graph(tenant_id user, graph_totals figures, bool repeatable, const hub_api::totals_source& source);
   reply<void> report_graph(tenant_id user, const graph_totals& wanted, const hub_api::totals_source& source);
 
   std::string api_url_;

@@ -31,6 +31,14 @@ std::vector<uuid> projects_to_try(std::vector<uuid> projects, const collection_l
 
 }  // namespace
 
+client::reply<int> client::send_change(const hub_api::totals_source& source, hub_line& line, request what,
+                                       body_reader read, hub_call how) {
+  auto sending = send(line, what, std::move(read), std::move(how));
+  const auto status = co_await std::move(sending);
+  if (source.sent) source.sent(what.method, what.target, what.body, status ? *status : 0);
+  co_return status;
+}
+
 client::reply<int> client::register_one(const vector_report& report, std::vector<uuid>& projects,
                                         const std::string& name, std::uint32_t dimension) {
   const auto& user = report.totals.user;
@@ -40,8 +48,8 @@ client::reply<int> client::register_one(const vector_report& report, std::vector
     hub_call how;
     how.item = to_string(user) + name;
     how.repeatable = false;
-    auto creating =
-        send(via_.registry, create_collection(user, *project, name, dimension), into(id, read_created), std::move(how));
+    auto creating = send_change(report.source, via_.registry, create_collection(user, *project, name, dimension),
+                                into(id, read_created), std::move(how));
     status = co_await std::move(creating);
     if (status && is_success(*status)) std::rotate(projects.begin(), project, project + 1);
     if (!status || !may_reject_project(*status)) break;
@@ -91,7 +99,8 @@ client::reply<void> client::put_usage(const vector_report& report, uuid collecti
   bool taken = false;
   hub_call how;
   how.repeatable = repeatable;
-  auto sending = send(via_.report, update_usage(collection, figures), into(taken, read_success), std::move(how));
+  auto sending = send_change(report.source, via_.report, update_usage(collection, figures), into(taken, read_success),
+                             std::move(how));
   const auto status = co_await std::move(sending);
   if (!status) co_return status.error();
   if (!taken) co_return rejection("a collection's usage", *status);
@@ -193,12 +202,13 @@ client::reply<graph_totals> client::graph_held(tenant_id user) {
   co_return held;
 }
 
-client::reply<void> client::put_graph(tenant_id user, graph_totals figures, bool repeatable) {
+client::reply<void> client::put_graph(tenant_id user, graph_totals figures, bool repeatable,
+                                      const hub_api::totals_source& source) {
   hub_call how;
   how.may_be_denied = true;
   how.repeatable = repeatable;
   const auto ignore_body = [](std::string_view) { return result<void>(); };
-  auto sending = send(via_.graph, update_graph_usage(user, figures), ignore_body, std::move(how));
+  auto sending = send_change(source, via_.graph, update_graph_usage(user, figures), ignore_body, std::move(how));
   const auto status = co_await std::move(sending);
   co_return accepted(status, "the graph's usage");
 }
@@ -212,7 +222,7 @@ client::reply<void> client::report_graph(tenant_id user, const graph_totals& wan
     if (!before) co_return before.error();
     if (!source.is_current()) co_return failure(ec::conflict);
     const auto update = graph_update(wanted, *before, known);
-    const auto sent = co_await put_graph(user, update, false);
+    const auto sent = co_await put_graph(user, update, false, source);
     if (!sent || (before->nodes == 0 && before->bytes == 0)) co_return sent;
     const auto after = co_await graph_held(user);
     if (!after) co_return after.error();
@@ -225,7 +235,7 @@ client::reply<void> client::report_graph(tenant_id user, const graph_totals& wan
     known = *learned;
   }
   if (!source.is_current()) co_return failure(ec::conflict);
-  co_return co_await put_graph(user, wanted, true);
+  co_return co_await put_graph(user, wanted, true, source);
 }
 
 client::reply<void> client::report(const hub_totals& totals, const hub_api::totals_source& source) {

@@ -142,6 +142,7 @@ boost::asio::awaitable<http_response> peer_door::handle(http_request& request) {
   }
   if (call == "damage" && members_.load()) co_return body_or(503, co_await damage_(from, std::move(request.body)));
   if (call == "costs" && members_.load()) co_return body_or(503, co_await costs_(from, std::move(request.body)));
+  if (call == "usage" && members_.load()) co_return body_or(503, co_await usage_(from, std::move(request.body)));
   if (call == "segments" && members_.load()) co_return body_or(503, co_await segments_(from, std::move(request.body)));
   if (call == "ready")
     co_return plain(clients_.load() && groups_.count_stalled() == 0 && !groups_.any(&group_status::failed) && !groups_.any(&group_status::disk_full) ? 200 : 503);

@@ -46,6 +46,7 @@ class peer_door final : public http_handler {
   void answer_about_damage(questions answer) { damage_ = std::move(answer); }
   /// The same about what tenants take of this node.
   void answer_about_costs(questions answer) { costs_ = std::move(answer); }
+  void answer_about_usage(questions answer) { usage_ = std::move(answer); }
   /// The same about segment files.
   void answer_about_segments(questions answer) { segments_ = std::move(answer); }
   /// Serves forwarded gRPC calls. Before `open`.
@@ -70,7 +71,7 @@ class peer_door final : public http_handler {
   counter_cell& received_bytes_;
   chunk_assembler chunks_;
   who_is_awake awake_;
-  questions backups_, cluster_backups_, exports_, moves_, shards_, damage_, costs_, segments_;
+  questions backups_, cluster_backups_, exports_, moves_, shards_, damage_, costs_, usage_, segments_;
   cluster_roll* roll_ = nullptr;
   cluster_audit* audit_ = nullptr;
   state_comparison* states_ = nullptr;

@@ -2,6 +2,7 @@
 
 #include "base/limits.hpp"
 #include "net/identity/credentials.hpp"
+#include "net/rest/operator_action.hpp"
 
 namespace waggle::rest {
 namespace {
@@ -49,7 +50,8 @@ std::string_view refused_prefix(const http_request& request) {
 std::string_view named_target(const route_match& match) {
   const bool named = match.found && !match.values.empty() &&
                      (match.found->path.starts_with("/collections/{name}") || match.found->path.starts_with("/qdrant/collections/{name}") || match.found->path.starts_with("/auth/") ||
-                      match.found->path.starts_with("/vectorizer/collections/{name}") || match.found->path.starts_with("/hub/tenant/"));
+                      match.found->path.starts_with("/vectorizer/collections/{name}") || match.found->path.starts_with("/hub/tenant/") ||
+                      match.found->path.starts_with("/cluster/tenants/"));
   return named ? std::string_view(match.values.front()) : std::string_view();
 }
 
@@ -152,10 +154,27 @@ void audit_trail::record_retirement(const tenant_id& tenant, const std::string& 
   log_.append(record);
 }
 
-void audit_trail::record_later(const audited_request& what) { log_.append(audit_record_of(what, time_.unix_ms(), time_.steady_us())); }
+audit_record audit_trail::attributed_record(const audited_request& what) {
+  auto record = audit_record_of(what, time_.unix_ms(), time_.steady_us());
+  const auto action = operator_action_of(what);
+  if (action.tenants.empty()) return record;
+  auto& r = *record.request;
+  r.tenant = action.tenants.front();
+  r.on_behalf = true;
+  if (!action.name.empty()) r.action = action.name;
+  for (const auto& tenant : std::span(action.tenants).subspan(1)) {
+    auto copy = record;
+    copy.request->tenant = tenant;
+    copy.request->target = {};  // it names the first tenant, or what that owns
+    log_.append(copy);
+  }
+  return record;
+}
+
+void audit_trail::record_later(const audited_request& what) { log_.append(attributed_record(what)); }
 
 boost::asio::awaitable<result<void>> audit_trail::record(audited_request what, const write_intent& intent) {
-  auto record = audit_record_of(what, time_.unix_ms(), time_.steady_us());
+  auto record = attributed_record(what);
   record.intent = intent.journaled().number;
   result<void> recorded;
   if (!intent.covers(what)) {

@@ -21,6 +21,7 @@ struct audited_request {
   int status;
   ec code;  ///< why, when the status is an error
   std::string_view collection;  ///< that it asked for, "" = none so far
+  std::string_view response = {};  ///< its body; it may name the tenant that an operator has acted on
 };
 audit_record audit_record_of(const audited_request& what, std::int64_t now_unix_ms, std::int64_t now_steady_us);
 /// Of a request that the HTTP server answered by itself: nobody was asked who it is from, and its head may be in pieces.
@@ -55,6 +56,9 @@ class audit_trail {
 
  private:
   static constexpr std::size_t cursor_key_bytes = 32;
+
+  /// The request's record. One of an operator's is the first tenant's that it is about; the others' are appended here.
+  audit_record attributed_record(const audited_request& what);
 
   audit_log& log_;
   const clock& time_;

@@ -140,10 +140,12 @@ boost::asio::awaitable<http_response> pipeline::serve(http_request& request, enc
   }
   std::unique_ptr<std::pair<route, route_match>> raised;
   const auto& ran = as_it_ran(match, outcome, raised);
-  const auto audited = to_record(request, ran, outcome, response.status);
+  auto audited = to_record(request, ran, outcome, response.status);
   const bool first = audited && is_recorded_first(*audited);
-  if (first)
+  if (first) {
+    audited->response = response.body;
     if (const auto recorded = co_await audit_->record(*audited, outcome.intent); !recorded) response = refuse(recorded.error(), request, match, outcome);
+  }
   in_flight_.add(-1);
   const auto owner = outcome.who ? outcome.who->tenant.value_or(tenant_id()) : tenant_id();
   if (encoded && response.content_type != message_content_type)

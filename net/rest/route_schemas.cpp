@@ -91,6 +91,21 @@ constexpr named_schema named[] = {
     {"TenantProject", "{tenant_id: string, project_id: string | null, observed_project_id: string | null}"},
     {"Quota", "{tenant_id: string, plan: string | null, storage: Limit, vectors: Limit, collections: Limit, graph: {nodes: Limit, relationships: Limit, storage: Limit},"
               " rate_limits: object, monthly: Limit, source: string, updated_at: string | null}"},
+    {"UsageCounters",
+     "{vectors_inserted: integer, vectors_deleted: integer, storage_added: integer, storage_freed: integer, search_count: integer, "
+     "collections_created: integer, collections_deleted: integer, api_requests: integer, cpu_us: integer, total_cpu_us: integer, bytes_in: "
+     "integer, bytes_out: integer, embedded_texts: integer, embedded_bytes: integer, reranked_texts: integer, reranked_bytes: integer}"},
+    {"UsageDay",
+     "{day: string, vectors_inserted: integer, vectors_deleted: integer, storage_added: integer, storage_freed: integer, search_count: integer, "
+     "collections_created: integer, collections_deleted: integer, api_requests: integer, cpu_us: integer, total_cpu_us: integer, bytes_in: "
+     "integer, bytes_out: integer, embedded_texts: integer, embedded_bytes: integer, reranked_texts: integer, reranked_bytes: integer, "
+     "collection_count: integer, vector_count: integer, storage_bytes: integer, node_count: integer, relationship_count: integer, "
+     "graph_storage_bytes: integer}"},
+    {"UsageStatement",
+     "{tenant_id: string, from: string, to: string, earlier: UsageCounters, days: [UsageDay], total: UsageCounters}"},
+    {"UsageReport",
+     "{tenant_id: string, period_end: string, sent_at: string, protocol: string, outcome: string, error?: string, body: object, calls?: [{method: "
+     "string, path: string, body: object, status: integer}]}"},
     {"TenantTiers", "{tenant_id: string, done?: boolean, collections: [{name: string, tier: \"disk\" | \"bucket\", vectors: integer, storage_bytes: integer, object_bytes: integer, reason?: string}]}"},
     {"TenantLimits", "{vector_count|VectorCount|max_vectors?: integer | null, collection_count|CollectionCount|max_collections?: integer | null,"
      " storage_bytes|storage|StorageBytes|max_storage_bytes?: integer | null, requests_per_month?: integer | null, requests_per_minute?: integer | null,"
@@ -257,15 +272,15 @@ constexpr route_schema schemas[] = {
     {"GET /auth/keys", "{keys: [Key]}", "", ""},
     {"GET /auth/keys/{id}/usage", "{key: Key, buckets: [{date: string, count: integer}], window_total: integer}", "", "window?: integer"},
     {"PUT /auth/keys/{id}/permissions", "Key", "{permissions?: [string], allowed_functions?: [string] | null, scopes?: [{collection: string, permissions?: [string]}] | null}", ""},
-    {"DELETE /auth/keys/{id}", "{status: string, message: string, also_revoked: [{id: string, name: string}]}", "", ""},
-    {"POST /auth/keys/{id}/rotate", "{old_key_id: string, new_key_id: string, new_token: string, grace_until: integer}", "", ""},
+    {"DELETE /auth/keys/{id}", "{status: string, message: string, tenant_id?: string, also_revoked: [{id: string, name: string}]}", "", ""},
+    {"POST /auth/keys/{id}/rotate", "{old_key_id: string, new_key_id: string, new_token: string, grace_until: integer, tenant_id?: string}", "", ""},
     {"GET /auth/unsettled", "{accounts: [{kind: string, id: string, name: string, permissions: [string], created_at: integer, state: string}]}", "", ""},
     {"PUT /auth/keys/{id}/owner", "{operator: boolean, tenant_id: string | null}", "{operator?: boolean, tenant_id?: string}", ""},
     {"PUT /auth/users/{name}/owner", "{operator: boolean, tenant_id: string | null}", "{operator?: boolean, tenant_id?: string}", ""},
     {"POST /auth/users", "User", "{username: string, password: string, roles?: [string], tenant_id?: string, operator?: boolean}", ""},
     {"GET /auth/users", "{users: [User]}", "", ""},
-    {"DELETE /auth/users/{name}", "Done", "", ""},
-    {"PUT /auth/users/{name}/password", "Done", "{password|new_password: string, current_password|old_password?: string}", ""},
+    {"DELETE /auth/users/{name}", "{status: string, message: string, tenant_id?: string}", "", ""},
+    {"PUT /auth/users/{name}/password", "{status: string, message: string, tenant_id?: string}", "{password|new_password: string, current_password|old_password?: string}", ""},
     {"GET /auth/audit", "{entries: [AuditEntry], total: integer, complete?: boolean, next_cursor?: string}", "",
      "from|since?: string, to|until?: string, actor?: string, action?: string, tenant_id?: string, limit?: integer, cursor?: string"},
     // MCP

@@ -5,6 +5,7 @@
 #include "storage/apply/annex.hpp"
 #include "storage/apply/graph_header.hpp"
 #include "storage/apply/runner.hpp"
+#include "storage/apply/usage_history.hpp"
 #include "storage/apply/vector_rules.hpp"
 
 namespace waggle {
@@ -23,6 +24,8 @@ result<write_outcome> state_machine::runner::run() {
   tenant_ = *tenant;
   if (auto begun = begin_history(); !begun) return begun.error();
   const auto dropped = tenant_->now.total.collections_deleted;
+  std::optional<usage_mark> before;
+  if (usage_history::may_begin_day(entry_, *tenant_) && !is_annex(entry_.owner)) before = tenant_->now;
   if (auto done = run_parts(); !done) return done.error();
   // What is built aside counts when it takes its place; then the outcome has a collection.
   if (collection_ && collection_->aside() && !out_.collection)
@@ -36,6 +39,8 @@ result<write_outcome> state_machine::runner::run() {
   if (out_.code == ec::ok) settle(out_.collection || tenant_->now.total.collections_deleted != dropped);
   if (out_.code == ec::ok)
     if (auto kept = keep_changes(); !kept) return kept.error();
+  if (out_.code == ec::ok && before && before->position != tenant_->now.position)
+    if (auto dated = usage_history::count_in_day(tx_.overlay, entry_.owner, entry_.time_ms, *before, tenant_->now); !dated) return dated.error();
   if (committed_graph_) out_.collection.reset();  // the task is no part of the answer
   if (out_.code != ec::ok) {
     tx_.roll_back_entry();
@@ -49,6 +54,11 @@ result<void> state_machine::runner::run_parts() {
     return holds_one_of<create_collection_op, count_reads_op, begin_report_op, end_report_op, erase_tenant_op, hold_backups_op, build_aside_op, spread_op, offload_op>(op);
   };
   if (const auto policy = policy_in(entry_)) return set_history(*policy);
+  if (usage_history::step_in(entry_) != nullptr) {
+    const auto readable = usage_history::apply_step(tx_.overlay, entry_, tenant_->now);
+    if (!readable) return readable.error();
+    return *readable ? result<void>() : refuse(ec::bad_request, "The step of the usage history can't be read");
+  }
   if (about_records()) return run_records();
   // What a new collection has beside its configuration comes with it.
   const auto is_founding = [](const std::vector<operation>& ops) {

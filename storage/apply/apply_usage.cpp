@@ -1,8 +1,10 @@
 // A tenant's account: what an entry does to it, and the state machine's operations on it.
 #include "base/clock.hpp"
+#include "storage/apply/annex.hpp"
 #include "storage/apply/embedding_usage.hpp"
 #include "storage/apply/reported.hpp"
 #include "storage/apply/runner.hpp"
+#include "storage/apply/usage_history.hpp"
 #include "storage/kv/tenant_route.hpp"
 
 namespace waggle {
@@ -108,6 +110,14 @@ result<void> state_machine::runner::operator()(const count_reads_op& op) {
     auto tenant = tx_.tenant(line.tenant);
     if (!tenant) return tenant.error();
     auto& record = **tenant;
+    if (usage_history::may_begin_day(entry_, record) && !is_annex(line.tenant)) {
+      auto after = record.now;
+      after.total.api_requests += line.requests;
+      const auto dated = usage_history::count_in_day(tx_.overlay, line.tenant, entry_.time_ms, record.now, after);
+      // Damage in one tenant's own database must not stop the counting of the others.
+      if (!dated && (!tx_.overlay.tenants_apart() || line.tenant.is_nil())) return dated;
+      if (!dated) machine_.kv_.keep_out(line.tenant);
+    }
     record.now.total.total_cpu_us += line.total_cpu_us;
     // Background work is reported with the tenant's next request, so that an idle tenant has no reports.
     if (is_background) continue;

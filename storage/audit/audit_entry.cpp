@@ -10,7 +10,7 @@ namespace {
 
 std::string_view text_of(json_value value) { return value.is_string() ? value.as_string() : std::string_view(); }
 
-/// Those who are not the tenant's own people: a key id that a service names is the tenant's.
+/// Who acts for a tenant is named to it, but with nothing of the credential.
 struct shown_actor {
   std::string_view kind, id, key_prefix;
   bool from_outside = false;
@@ -22,8 +22,17 @@ shown_actor actor_of(json_value record, const audit_query& query) {
   if (query.as_operator || !record["on_behalf_of"].present()) return shown;
   shown.from_outside = true;
   shown.key_prefix = {};
-  if (shown.kind != "service") shown.id = {};
   return shown;
+}
+
+/// An operator's action has a name such as `tenant.suspend` in place of its class's word.
+bool is_action(json_value record, std::string_view asked) {
+  const auto action = text_of(record["action"]), function = text_of(record["function"]);
+  if (asked == action || asked == function || asked == text_of(record["event"])) return true;
+  if (asked == "delete")
+    return text_of(record["method"]) == "DELETE" || function.starts_with("delete_") || function == "tenant.cleanup";
+  const auto dot = action.rfind('.');
+  return dot != action.npos && (asked == action.substr(dot + 1) || asked == "administer");
 }
 
 bool is_asked_for(json_value record, const shown_actor& actor, const audit_query& query) {
@@ -32,8 +41,7 @@ bool is_asked_for(json_value record, const shown_actor& actor, const audit_query
   const auto time = at.substr(0, at.find('Z'));
   if (time < query.from || (!query.to.empty() && time >= query.to)) return false;
   if (!query.actor.empty() && query.actor != actor.id && query.actor != actor.kind) return false;
-  return query.action.empty() || query.action == text_of(record["action"]) ||
-         query.action == text_of(record["function"]);
+  return query.action.empty() || is_action(record, query.action);
 }
 
 /// Members of the record, under their own names, where it has them.

@@ -14,7 +14,7 @@ struct audit_query {
   std::string only_tenant;   ///< whose, "" = everybody's
   bool as_operator = false;  ///< else the tenant reads: of whoever acted for it, it sees what was done, not from where
   std::string actor;         ///< its id or kind, as shown; "" = any
-  std::string action;        ///< the action or the function; "" = any
+  std::string action;        ///< the action, its last word, the function or the event; "" = any
   std::string from, to;      ///< from inclusive, to exclusive; "" = no bound
 };
 

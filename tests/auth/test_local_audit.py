@@ -39,7 +39,7 @@ def test_tenants_with_local_keys_see_their_own(tenants):
     acting.ok("DELETE", "/collections/docs")
     first, second = (client.ok("GET", "/auth/audit?action=manage")["entries"] for client in clients)
     assert [e["function"] for e in first] == ["delete_collection", "create_collection"]
-    assert first[0]["on_behalf_of"] == ids[0] and first[0]["actor"] == {"kind": "jwt", "id": "", "key_prefix": ""}
+    assert first[0]["on_behalf_of"] == ids[0] and first[0]["actor"] == {"kind": "jwt", "id": root.ok("GET", "/auth/me")["user_id"], "key_prefix": ""}
     assert [e["function"] for e in second] == ["create_collection"]
     assert clients[0].get(f"/auth/audit?tenant_id={ids[1]}").code == "TENANT_NOT_FOUND"
     both = root.ok("GET", "/auth/audit?action=manage")["entries"]

@@ -27,6 +27,7 @@ from embedding_server import embedding
 from feature_deployment import MARKER, OPERATOR, PLAN_BYTES, POINTS, Tenant
 from mcp_client import CORE_PATH, Mcp
 from qdrant_routes import Qdrant
+from usage_history import by_day, statement
 
 
 def eventually_passes(check):
@@ -174,6 +175,18 @@ def narrowing(tenant):
     reader = tenant.deployment.nodes[-1].client(headers=headers)
     assert reader.delete("/collections/docs").code == "FORBIDDEN"
     tenant.check(reader)
+
+
+def usage_days(tenant):
+    def check_days():
+        totals, told = tenant.client().ok("GET", "/hub/usage/statistics")["stats"], statement(tenant.client())
+        assert told["total"]["vectors_inserted"] == totals["vectors_inserted"]
+        assert told["days"][-1]["vector_count"] == totals["total_vectors"]
+        assert sum(by_day(told, "vectors_inserted").values()) >= POINTS
+
+    eventually_passes(check_days)
+    yield
+    eventually_passes(check_days)
 
 
 def recovery(tenant):
@@ -417,6 +430,7 @@ FEATURES = {
     "hub_account": Feature(hub_account, tenant_request=("GET", "/hub/tenant/{id}/project")),
     "plans": Feature(plans, ("plans",)),
     "narrowing": Feature(narrowing, ("plans",)),  # That option stands for a node with HiveHub.
+    "usage_days": Feature(usage_days),
     "erasure": Feature(erasure, tenant_request=("POST", "/hub/tenant/cleanup")),
     "tenants": Feature(tenants, tenant_request=("GET", "/cluster/tenants")),
 }

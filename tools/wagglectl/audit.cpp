@@ -68,7 +68,8 @@ std::vector<std::string> row_of(const std::string& entry) {
   if (!root) return {};
   const auto& e = *root;
   const auto actor = e["actor"];
-  return {audit_cell(e["at"]), audit_cell(e["tenant_id"]), audit_cell(actor["kind"]), audit_cell(actor["id"]), audit_cell(e["function"]),
+  const bool has_own_name = text_of(e["action"]).find('.') != std::string_view::npos;
+  return {audit_cell(e["at"]), audit_cell(e["tenant_id"]), audit_cell(actor["kind"]), audit_cell(actor["id"]), audit_cell(e[has_own_name ? "action" : "function"]),
           audit_cell(e["target"]), audit_cell(e["status"]), audit_cell(e["client_ip"])};
 }
 

@@ -27,6 +27,7 @@
 #include "tools/wagglectl/tenant_copies.hpp"
 #include "tools/wagglectl/tenant_names.hpp"
 #include "tools/wagglectl/upgrade.hpp"
+#include "tools/wagglectl/usage_command.hpp"
 
 namespace waggle::ctl {
 namespace {
@@ -46,7 +47,7 @@ struct command_line {
   key_options key;
   std::string key_id;
   hub_key_options hub_key;
-  usage_options usage;
+  std::optional<usage_command> usage;
   ip_lists_options ip_lists;
   tenant_quota_options quota;
   std::string tenant_id;
@@ -78,7 +79,6 @@ struct command_line {
   CLI::App* hub_keys_list = nullptr;
   CLI::App* hub_keys_show = nullptr;
   CLI::App* hub_keys_revoke = nullptr;
-  CLI::App* usage_command = nullptr;
   CLI::App* ip_lists_command = nullptr;
   CLI::App* tenant_list = nullptr;
   CLI::App* tenant_show = nullptr;
@@ -144,9 +144,7 @@ struct command_line {
     moves.emplace(app);
     backups.emplace(app);
     founding.emplace(app);
-    usage_command = app.add_subcommand("usage", "Recount a stopped node's tenant usage and compare it with the metered totals");
-    usage_command->add_option("--data-dir", usage.data_dir, "The node's data directory (default ./data)")->type_name("FILE");
-    usage_command->add_option("--tenant", usage.tenant, "Recount only the tenant with this UUID");
+    usage.emplace(app);
     tenancy.emplace(app);
     version = app.add_subcommand("version", "Show the version of wagglectl and of the node");
     mcp = app.add_subcommand("mcp", "Serve MCP on standard input and output, for agents on this machine");
@@ -168,7 +166,7 @@ struct command_line {
         ->type_name("FILE")
         ->needs("--user");
     app.add_option("--ca-cert", global.ca_cert, "PEM file with the CA certificate to trust for HTTPS")->type_name("FILE");
-    app.add_option("--output", output, "Output format (default table); csv is for cypher")->check(CLI::IsMember({"table", "json", "csv"}));
+    app.add_option("--output", output, "Output format (default table); csv is for cypher and usage")->check(CLI::IsMember({"table", "json", "csv"}));
     app.add_option("--timeout", global.timeout_seconds, "Time to wait for a response: seconds, or a duration such as 5m (default 30)")
         ->transform(as_seconds())->check(CLI::Range(1, 3600));
     app.add_flag("--yes", global.yes, "Skip confirmation prompts");
@@ -391,7 +389,8 @@ outcome<command_context> make_context(command_line& line, console& io, const env
 }
 
 outcome<exit_code> dispatch(command_line& line, console& io, const environment& env, retry_policy policy) {
-  if (line.output == "csv" && !line.graph->writes_csv()) return command_failure(exit_code::usage, "Only 'cypher' supports --output csv");
+  if (line.output == "csv" && !line.graph->writes_csv() && (!line.usage->parsed() || line.usage->recounts()))
+    return command_failure(exit_code::usage, "Only 'cypher', and 'usage' without --data-dir, support --output csv");
   if (line.global.dry_run)
     if (auto safe = check_dry_run(line.app); !safe) return safe.error();
   if (line.completion->parsed()) {
@@ -402,6 +401,7 @@ outcome<exit_code> dispatch(command_line& line, console& io, const environment& 
   }
   auto context = make_context(line, io, env);
   if (!context) return context.error();
+  if (line.usage->recounts()) return line.usage->run(*context);
   if (auto known = resolve_tenant_arguments(line.app, *context, !line.new_tenant); !known) return known.error();
   if (line.accounts->parsed()) return line.accounts->run(*context);
   if (line.upgrade->parsed()) return run_upgrade(*context, *line.upgrade);
@@ -448,7 +448,7 @@ outcome<exit_code> dispatch(command_line& line, console& io, const environment& 
   if (line.migrate_status->parsed()) return run_migrate_status(*context, line.migrate.plan);
   for (const auto* act : line.migrate_acts)
     if (act->parsed()) return run_migrate_act(*context, line.migrate.plan, act->get_name());
-  if (line.usage_command->parsed()) return run_usage(*context, line.usage);
+  if (line.usage->parsed()) return line.usage->run(*context);
   if (line.tenancy->parsed()) return line.tenancy->run(*context);
   if (line.doctor_command->parsed()) return run_doctor(*context, line.doctor);
   policy.retries_max = line.import.retries;

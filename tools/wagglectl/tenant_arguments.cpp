@@ -59,6 +59,7 @@ constexpr auto tenant_arguments = std::to_array<tenant_argument>({
     {"tenant transfer", "tenant", if_unknown::ask_node},
     {"tenant transfer", "--to"},
     {"tenant wake", "tenant", if_unknown::ask_node},
+    {"usage", "--tenant"},
 });
 
 /// These know nothing of tenants: their `--tenant` goes into a header of each request.

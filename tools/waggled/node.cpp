@@ -23,6 +23,7 @@
 #include "net/admin/services.hpp"
 #include "net/admin/upgrade.hpp"
 #include "net/admin/usage.hpp"
+#include "net/admin/usage_history.hpp"
 #include "net/bolt/connection.hpp"
 #include "net/console/routes.hpp"
 #include "net/graph/routes.hpp"
@@ -269,6 +270,7 @@ result<void> node::start_actors() {
     data_->roll = std::make_unique<tenant_roll>(*runtime_, *kv_, clock_);
   metering::parts metered{*services_, *data_->entries, *data_->records, *data_->roll, known_.standings, known_.plans, config_, metrics_};
   if (card_) metered.move_epoch = [this](const tenant_id& tenant) { return known_.moves->epoch_of(tenant); };
+  metered.peers = cluster_->rpc.get();
   data_->usage = std::make_unique<metering>(metered);
   services_->take_records = [this](const std::vector<record_change>& changes) {
     if (const auto added = added_groups_in(changes))  // first: the other records may name them
@@ -343,6 +345,7 @@ rest::route_table node::routes() {
   table.add(rest::identity_routes, {config_, access_->identity.get(), door, known_.standings, mcp::tool_functions});
   table.add(rest::audit_routes, {access_->audit.get(), access_->audit_records.get()});
   table.add(rest::usage_routes, {usage.limits, usage.writer});
+  table.add(rest::usage_history_routes, {usage.archive, roll});
   table.add(rest::tenant_admin_routes, {config_, state_, door, *tenancy_->keeper, roll, *data_->grants, usage.limits, usage.writer, usage.ledgers,
                                         tenancy_->events.get(), tenancy_->backups.get(), known_.standings, known_.identities.get(), access_->hub.get()});
   table.add(rest::transfer_routes, {state_, door, known_.standings, roll, *tenancy_->migration, tenancy_->copies.get()});

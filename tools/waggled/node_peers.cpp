@@ -195,6 +195,7 @@ result<void> node::hear_peers() {
                                           1'000'000 * config_.cluster.compare_after_seconds, metrics_}));
   cluster_->listener->answer_about_damage([this](std::uint64_t, const std::string&) { return tenancy_->damage->describe(); });
   cluster_->listener->answer_about_costs([this](std::uint64_t, std::string question) { return tenancy_->costs->answer(std::move(question)); });
+  cluster_->listener->answer_about_usage([this](std::uint64_t, std::string question) { return data_->usage->archive.answer(std::move(question)); });
   cluster_->listener->answer_about_segments([this](std::uint64_t from, std::string question) {
     if (question[0] == scrubber::call) return tenancy_->scrubs->answer(std::move(question));
     return question[0] == vector_repair::call ? cluster_->repair->answer(std::move(question)) : cluster_->warm->answer(from, std::move(question));

@@ -321,6 +321,8 @@ constexpr std::array table{
     key_spec{.path = "metrics.max_tenant_series", .kind = integer, .fallback = "1000", .min = 1, .max = 100000},
     key_spec{.path = "metrics.collection_labels", .kind = boolean, .fallback = "false"},
     key_spec{.path = "metrics.hub_unprefixed", .kind = boolean, .fallback = "true"},
+    key_spec{.path = "metering.retain_days", .kind = duration, .fallback = "400", .unit = "d", .min = 1, .max = 3660},
+    key_spec{.path = "metering.report_retain_days", .kind = duration, .fallback = "62", .unit = "d", .min = 1, .max = 3660},
     key_spec{.path = "audit.enabled", .kind = boolean, .nullable = true},
     key_spec{.path = "audit.dir", .fallback = "{data_dir}/_node/audit"},
     key_spec{.path = "audit.retain_days", .kind = duration, .fallback = "90", .unit = "d", .max = 36600},

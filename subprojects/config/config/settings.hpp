@@ -168,6 +168,12 @@ struct quota_settings {
   std::optional<std::uint64_t> nodes, relationships, graph_bytes;
 };
 
+/// How many days before today the usage history reaches back.
+struct metering_settings {
+  int retain_days = 0;
+  int report_retain_days = 0;
+};
+
 /// In cluster mode, and with local keys.
 struct audit_settings {
   bool enabled = false;
@@ -200,6 +206,7 @@ struct settings {
   plan_table plans;
   backup_settings backup;
   security_settings security;
+  metering_settings metering;
   audit_settings audit;
   mcp_settings mcp;
   graphql_settings graphql;

@@ -91,20 +91,16 @@ constexpr named_schema named[] = {
     {"TenantProject", "{tenant_id: string, project_id: string | null, observed_project_id: string | null}"},
     {"Quota", "{tenant_id: string, plan: string | null, storage: Limit, vectors: Limit, collections: Limit, graph: {nodes: Limit, relationships: Limit, storage: Limit},"
               " rate_limits: object, monthly: Limit, source: string, updated_at: string | null}"},
-    {"UsageCounters",
-     "{vectors_inserted: integer, vectors_deleted: integer, storage_added: integer, storage_freed: integer, search_count: integer, "
+    {"UsageCounters", "{vectors_inserted: integer, vectors_deleted: integer, storage_added: integer, storage_freed: integer, search_count: integer, "
      "collections_created: integer, collections_deleted: integer, api_requests: integer, cpu_us: integer, total_cpu_us: integer, bytes_in: "
      "integer, bytes_out: integer, embedded_texts: integer, embedded_bytes: integer, reranked_texts: integer, reranked_bytes: integer}"},
-    {"UsageDay",
-     "{day: string, vectors_inserted: integer, vectors_deleted: integer, storage_added: integer, storage_freed: integer, search_count: integer, "
+    {"UsageDay", "{day: string, vectors_inserted: integer, vectors_deleted: integer, storage_added: integer, storage_freed: integer, search_count: integer, "
      "collections_created: integer, collections_deleted: integer, api_requests: integer, cpu_us: integer, total_cpu_us: integer, bytes_in: "
      "integer, bytes_out: integer, embedded_texts: integer, embedded_bytes: integer, reranked_texts: integer, reranked_bytes: integer, "
      "collection_count: integer, vector_count: integer, storage_bytes: integer, node_count: integer, relationship_count: integer, "
      "graph_storage_bytes: integer}"},
-    {"UsageStatement",
-     "{tenant_id: string, from: string, to: string, earlier: UsageCounters, days: [UsageDay], total: UsageCounters}"},
-    {"UsageReport",
-     "{tenant_id: string, period_end: string, sent_at: string, protocol: string, outcome: string, error?: string, body: object, calls?: [{method: "
+    {"UsageStatement", "{tenant_id: string, from: string, to: string, earlier: UsageCounters, days: [UsageDay], total: UsageCounters}"},
+    {"UsageReport", "{tenant_id: string, period_end: string, sent_at: string, protocol: string, outcome: string, error?: string, body: object, calls?: [{method: "
      "string, path: string, body: object, status: integer}]}"},
     {"TenantTiers", "{tenant_id: string, done?: boolean, collections: [{name: string, tier: \"disk\" | \"bucket\", vectors: integer, storage_bytes: integer, object_bytes: integer, reason?: string}]}"},
     {"TenantLimits", "{vector_count|VectorCount|max_vectors?: integer | null, collection_count|CollectionCount|max_collections?: integer | null,"

@@ -7,7 +7,7 @@ import pytest
 
 from backup_steps import new_master_key, run_job
 from operator_commands import wagglectl
-from sdk_hub import ENVIRONMENT, OPERATOR, SdkHub, through_gateway
+from sdk_hub import ENVIRONMENT, OPERATOR, SdkHub, through_gateway, until
 from usage_history import EVERYTHING, Calendar, add_points, pages
 
 
@@ -63,8 +63,9 @@ def test_a_failed_report_shows_until_it_is_acknowledged(world, status, outcome):
 
 
 def test_a_report_of_the_sdk_lists_its_calls(make_node):
+    often = {"hub.usage_report_interval": 10, "hub.usage.gauge_interval_seconds": 10}
     with SdkHub() as hub:
-        node, user = make_node(hub.settings(), ENVIRONMENT).start(), hub.user("acme")
+        node, user = make_node(hub.settings(**often), ENVIRONMENT).start(), hub.user("acme")
         add_points(through_gateway(node, user), range(4))
         report_now(node)
         (sent,) = reports(node, user)
@@ -73,6 +74,12 @@ def test_a_report_of_the_sdk_lists_its_calls(make_node):
         registration, *_, update = sent["calls"]
         assert registration["method"] == "POST" and "docs" in json.dumps(registration["body"])
         assert update["path"].endswith("/usage") and update["body"]["vector_count"] == 4 and update["status"] == 200
+        asked = hub.asked("list_collections")
+        until(lambda: hub.asked("list_collections") > asked)  # The idle tenant's totals are repeated.
+        node.client(headers=OPERATOR).ok("POST", f"/hub/tenant/{user}/reconcile")
+        until(lambda: len(reports(node, user)) > 1)
+        reconciled, first = reports(node, user)
+        assert first == sent and (reconciled["outcome"], reconciled["body"]) == ("acknowledged", sent["body"])
 
 
 def test_reports_are_encrypted_expire_and_are_erased(start_world, tmp_path):

@@ -50,7 +50,9 @@ TEST_CASE("maps: what is not understood is refused") {
 
 TEST_CASE("maps: a dump loads again") {
   loader l;
-  const auto first = l.good(with_hub("plans: {free: {}, pro: {storage_bytes: unlimited, vector_count: 3}}"));
+  const auto first =
+      l.good(with_hub("quotas: {defaults: {collection_count: 1, vector_count: 1, storage_bytes: 1}}\n"
+                      "plans: {free: {}, pro: {storage_bytes: unlimited, vector_count: 3}}"));
   l.environment = {{"HIVEHUB_SERVICE_API_KEY", "k"}};
   const auto again = l.good(first.dump());
   CHECK(again.names_in("plans") == std::vector<std::string>{"free", "pro"});

@@ -15,6 +15,7 @@ from node import REPOSITORY
 from oauth_issuer import RESOURCE, with_oauth_packages
 from oauth_steps import ACCEPTED, CHALLENGE, INVALID, METADATA, METADATA_URL, agent, names, outcome
 from ports import free_port
+from scripted_http import eventually
 
 SESSIONS = "2025-11-25"
 
@@ -27,16 +28,22 @@ def start(make_node, issuer):
 
 @pytest.mark.parametrize("mode", ["auto", pytest.param("legacy", marks=pytest.mark.full)])
 def test_the_python_client_signs_in_steps_up_and_refreshes(start_world, issuer, monkeypatch, mode):
-    port, lifetime = free_port(), 3
+    port = free_port()
     monkeypatch.setattr("node.Node.listen_port", port)
     resource = f"http://127.0.0.1:{port}/mcp"
-    world = start_world(**issuer.settings(resource=resource))
-    issuer.set(claims={"tenant_id": world.users["acme"]}, lifetime=lifetime)
-    script = REPOSITORY / "tests/mcp/clients/oauth_session.py"
-    command = [sys.executable, script, f"{resource}?tools=core", mode, str(lifetime)]
-    done = subprocess.run(command, env=with_oauth_packages(), capture_output=True, text=True, timeout=120, check=False)
-    assert done.returncode == 0, done.stderr
-    seen = json.loads(done.stdout)
+    world = start_world(**issuer.settings(resource=resource, key_refresh_seconds=1))
+    claims = {"tenant_id": world.users["acme"]}
+    issuer.set(claims=claims)
+    command = [sys.executable, REPOSITORY / "tests/mcp/clients/oauth_session.py", f"{resource}?tools=core", mode]
+    pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE}
+    with subprocess.Popen(command, env=with_oauth_packages(), text=True, **pipes) as client:
+        assert client.stdout.readline() == "stored\n"
+        of_old_key = issuer.token(aud=resource, **claims)
+        assert outcome(world.node, of_old_key) == ACCEPTED
+        issuer.set(published=["next"])
+        eventually(lambda: outcome(world.node, of_old_key) == INVALID)
+        seen = json.loads(client.communicate(timeout=120)[0])
+    assert client.returncode == 0
     assert seen["found"] == ["dance"]
     assert "upsert_points" in seen["tools"] and "delete_collection" not in seen["tools"]
 
@@ -204,16 +211,12 @@ def test_a_session_belongs_to_its_subject_and_its_streams_end_with_their_token(s
     node = start().node
     first = agent(node, issuer.token(), SESSIONS)
     first.open()
-    expires = time.time() + 4
-    brief, renewed, other = (
-        agent(node, token, SESSIONS)
-        for token in (issuer.token(exp=expires), issuer.token("ec"), issuer.token(sub="bob"))
-    )
+    renewed, other = (agent(node, token, SESSIONS) for token in (issuer.token("ec"), issuer.token(sub="bob")))
+    expires = time.time() + 5
+    token = issuer.token(exp=expires)
+    brief = agent(node, token, SESSIONS)
     brief.session = renewed.session = other.session = first.session
-    streams = [
-        brief.listen(),
-        agent(node, issuer.token(exp=expires)).stream("subscriptions/listen", {"notifications": {}}),
-    ]
+    streams = [brief.listen(), agent(node, token).stream("subscriptions/listen", {"notifications": {}})]
     assert [stream.status for stream in streams] == [200, 200]
     assert other.send("tools/list").status == 404
     for stream in streams:

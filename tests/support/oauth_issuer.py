@@ -14,10 +14,9 @@ INITIAL_STATE = {
     "path": "",
     "metadata_path": "/.well-known/oauth-authorization-server",
     "metadata": {},
-    "published": ["rsa", "ec"],
+    "published": ["rsa", "ec"],  # The first signs what the token endpoint issues.
     "key_members": {},
     "claims": {},
-    "lifetime": 3600,
     "down": False,
     "requests": [],
 }

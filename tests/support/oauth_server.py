@@ -118,7 +118,7 @@ class RefreshGrant(grants.RefreshTokenGrant):
 
 class AccessTokens(JWTBearerTokenGenerator):
     def resolve_jwks(self):
-        return KeySet([KEYS["rsa"]])
+        return KeySet([KEYS[state["published"][0]]])
 
     def get_audiences(self, client, user, scope, request):
         return request.form["resource"]
@@ -143,7 +143,7 @@ server.register_token_generator(
     AccessTokens(
         ORIGIN,
         refresh_token_generator=lambda **_: secrets.token_urlsafe(),
-        expires_generator=lambda *_, **__: state["lifetime"],
+        expires_generator=lambda *_, **__: 3600,
     ),
 )
 

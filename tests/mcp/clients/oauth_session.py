@@ -32,7 +32,8 @@ async def main(url, mode):
         seen = {"tools": [tool.name for tool in (await client.list_tools()).tools]}
         await call("create_collection", name="bees")  # Needs a scope that the first token lacks.
         await call("upsert_points", collection="bees", points=[{"id": "dance", "text": "the waggle dance"}])
-        await asyncio.sleep(float(sys.argv[3]))  # The token expires.
+        print("stored", flush=True)
+        await asyncio.to_thread(sys.stdin.read)  # Meanwhile the test makes the token invalid.
         seen["found"] = [hit["id"] for hit in (await call("search", collection="bees", text="dance"))["results"]]
     print(json.dumps(seen))
 

@@ -160,7 +160,7 @@ TEST_CASE("book: a record that can't be read lets nobody in") {
 }
 
 TEST_CASE("book: limits of a key's own, else those of all keys") {
-  world w{{false, false, {2, 0, 0}, true}};
+  world w{{.key_limits = {2, 0, 0}}};
   auto own = record_of(other);
   own.own_limits.per_minute = 3;
   w.book.take({put(key, record_of(key), 1), put(other, own, 1)});

@@ -144,7 +144,7 @@ result<std::unique_ptr<hub_client>> hub_client::make(const hub_settings& config,
 std::string_view hub_client::fault() const {
   if (const auto found = detector_.fault(); !found.empty()) return found;
   if ((protocol() == hub_protocol::sdk ? user_line_ : key_line_).route_missing()) return hub_routes_missing;
-  std::int64_t taken_us = 0, rejected_us = 0;
+  std::int64_t taken_us = detector_.key_taken_us(), rejected_us = 0;
   for (const auto* line : {&key_line_, &user_line_, &quota_line_, &report_line_}) {
     taken_us = std::max(taken_us, line->key_taken_us());
     rejected_us = std::max(rejected_us, line->key_rejected_us());

@@ -156,6 +156,7 @@ boost::asio::awaitable<bool> hub_detector::settle(probe_verdict verdict) {
     report(verdict.protocol == hub_protocol::sdk ? &hub_now_speaks_sdk : &hub_now_speaks_paths, verdict.status);
     co_return false;
   }
+  key_taken_us_ = time_.steady_us();
   fault_ = nullptr;
   co_return true;
 }

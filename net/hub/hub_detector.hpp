@@ -36,6 +36,8 @@ class hub_detector {
   boost::asio::awaitable<result<hub_protocol>> known();
   /// What the probes found wrong with the configuration; "" if nothing.
   std::string_view fault() const;
+  /// When HiveHub last took the service key of a probe (`clock::steady_us`); 0: never.
+  std::int64_t key_taken_us() const { return key_taken_us_; }
 
  private:
   std::int64_t now_ms() const { return time_.steady_us() / 1000; }
@@ -63,6 +65,7 @@ class hub_detector {
   std::atomic<std::int64_t> held_until_ms_{0};  ///< by HiveHub's Retry-After
   std::atomic<bool> wanted_{false};             ///< a caller of `known` waits for a probe
   std::atomic<int> waits_in_vain_{0};
+  std::atomic<std::int64_t> key_taken_us_{0};
   async_event demand_, probed_;
   std::string silence_;  ///< why the last request got no useful response; the task's own
   bool outage_logged_ = false;

@@ -5,7 +5,7 @@ import json
 import pytest
 
 from cluster_nodes import Cluster
-from identity_world import IdentityWorld
+from identity_world import NO_BLOCKS, IdentityWorld
 from mock_hub import bearer
 from node import REPOSITORY
 from scripted_http import ScriptedServer, response
@@ -125,7 +125,7 @@ def test_a_node_that_learns_late_that_no_credential_can_enter_says_so(make_hub, 
 
 @pytest.mark.parametrize("remembered", [False, True])
 def test_a_rejected_service_key_is_named(hub, start, protocol, tmp_path, remembered):
-    node = start(hub) if remembered else None
+    node = start(hub, NO_BLOCKS) if remembered else None
     hub.fault("reject_key")
     node = node.restart() if remembered else start(hub)
     assert node.logged("HiveHub rejects the service key")[0]["url"] == hub.url

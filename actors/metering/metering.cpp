@@ -8,7 +8,8 @@ metering::metering(const parts& with)
                with.move_epoch}),
       writer(with.node.rt, with.book, meter, ledgers, with.node.accounts, with.config.tenancy.idle_hibernate_seconds),
       at_hub(with.node.rt, with.book, with.records, with.node.time),
-      archive(with.node, with.peers, with.book, with.roll, writer, with.config.metering),
+      archive(with.node, with.peers, with.book, with.roll, writer,
+              {with.config.metering.retain_days, with.config.metering.report_retain_days}),
       with_(with),
       recount_(with.node.rt, with.node.kv, with.node.time, with.metrics) {}
 

@@ -3,9 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/log.hpp"
 #include "base/text_out.hpp"
-#include "base/uuid.hpp"
 #include "storage/format_gate.hpp"
 
 namespace waggle {
@@ -38,15 +36,6 @@ std::string totals_json(const hub_totals& totals) {
   }
   w.end_array().end_object();
   return out;
-}
-
-/// `sent` gets the totals now, and each call as it is made.
-void describe_in(usage_history::sent_report& sent, const hub_totals& totals, hub_api::totals_source& source) {
-  sent.sdk = true;
-  sent.body = totals_json(totals);
-  source.sent = [&sent](std::string_view method, const std::string& path, const std::string& body, int status) {
-    sent.calls.push_back({std::string(method), path, body, status});
-  };
 }
 
 /// Only a commit stores the graph's limits, and they outlast the graph.
@@ -96,7 +85,11 @@ hub_api::reply<void> report_changed_totals(const reporting_services& with, tenan
   auto totals = totals_at(tenant, (*newest)->mark, (*newest)->held, had_graph);
   hub_api::totals_source source;
   source.dimensions = [&] { return with.roll.dimensions(tenant); };
-  describe_in(sent, totals, source);
+  sent.sdk = true;
+  sent.body = totals_json(totals);
+  source.sent = [&sent](std::string_view method, const std::string& path, const std::string& body, int status) {
+    sent.calls.push_back({std::string(method), path, body, status});
+  };
   source.is_current = [&] { return with.book.groups().leads(tenant) && with.erased(tenant) != erasure::going_on; };
   co_return co_await report_with_claims(with, std::move(totals), std::move(source), account.reported.position > 0);
 }
@@ -111,18 +104,7 @@ hub_api::reply<void> report_idle_totals(const reporting_services& with, const te
   hub_api::totals_source source;
   source.dimensions = [&] { return dimensions_of_idle(with.roll, idle); };
   source.is_current = [&] { return with.erased(idle.tenant) == erased; };
-  // A mere repetition is not kept, but a reconciliation may change the bill.
-  const auto state = co_await with.at_hub.state_of(idle.tenant);
-  usage_history::sent_report sent{.id = {with.time.unix_ms(), idle.at.position}};
-  if (state && state->requested) describe_in(sent, totals, source);
-  const auto taken = co_await report_with_claims(with, std::move(totals), std::move(source), true);
-  if (!sent.calls.empty() && with.erased(idle.tenant) == erased) {
-    const auto recorded = co_await with.archive.record(idle.tenant, std::move(sent), taken);
-    if (!recorded)
-      log_event(log_level::warn, "usage", "A reconciliation is missing from the usage history",
-                {{"tenant", to_string(idle.tenant)}, {"why", recorded.error().message}});
-  }
-  co_return taken;
+  co_return co_await report_with_claims(with, std::move(totals), std::move(source), true);
 }
 
 }  // namespace waggle

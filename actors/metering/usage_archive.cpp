@@ -14,7 +14,6 @@
 #include "base/codec.hpp"
 #include "base/log.hpp"
 #include "base/uuid.hpp"
-#include "config/settings.hpp"
 #include "storage/format_gate.hpp"
 #include "storage/kv/kv_store.hpp"
 #include "storage/log/operation.hpp"
@@ -77,13 +76,13 @@ bool keeps_history() { return format_gate::allows(format_gate::release_0_4); }
 }  // namespace
 
 usage_archive::usage_archive(const node_services& node, peer_rpc* peers, ledger& book, tenant_roll& roll,
-                             usage_writer& writer, const metering_settings& config)
+                             usage_writer& writer, kept_days kept)
     : node_(node),
       peers_(peers),
       book_(book),
       roll_(roll),
       writer_(writer),
-      config_(config),
+      kept_(kept),
       tasks_(node.rt, "usage_archive") {}
 
 void usage_archive::start() {
@@ -94,7 +93,7 @@ std::int64_t usage_archive::today() const { return usage_history::day_of(node_.t
 
 usage_history::retention usage_archive::retention() const {
   const auto first = [day = today()](int kept) { return std::max<std::int64_t>(day - kept, 0); };
-  return {first(config_.retain_days), first(config_.report_retain_days)};
+  return {first(kept_.usage), first(kept_.reports)};
 }
 
 usage_archive::reply<usage_history::statement> usage_archive::days(tenant_id tenant, usage_history::day_range range) {

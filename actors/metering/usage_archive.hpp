@@ -18,7 +18,6 @@ class ledger;
 class peer_rpc;
 class tenant_roll;
 class usage_writer;
-struct metering_settings;
 struct node_services;
 
 class usage_archive {
@@ -26,9 +25,14 @@ class usage_archive {
   template <class T>
   using reply = boost::asio::awaitable<result<T>>;
 
+  /// How many days before today each history reaches back.
+  struct kept_days {
+    int usage = 0, reports = 0;
+  };
+
   /// `peers` is null on a single node.
   usage_archive(const node_services& node, peer_rpc* peers, ledger& book, tenant_roll& roll, usage_writer& writer,
-                const metering_settings& config);
+                kept_days kept);
   void start();
   void stop() { tasks_.cancel(); }
 
@@ -56,7 +60,7 @@ class usage_archive {
   ledger& book_;
   tenant_roll& roll_;
   usage_writer& writer_;
-  const metering_settings& config_;
+  const kept_days kept_;
   const task_group tasks_;
 };
 

@@ -5,13 +5,14 @@ import json
 
 import pytest
 
-from backup_steps import back_up, cluster_job, new_master_key, restore_over, run_job
+from backup_steps import back_up, cluster_job, ctl_ok, new_master_key, restore_over, run_job
 from cluster_nodes import Cluster
 from identity_world import new_tenant
 from operator_commands import wagglectl
 from usage_history import DAY, EVERYTHING, WRITES, Calendar, add_points, by_day, pages, statement
 
 LOCAL = {"cluster.enabled": "true", "cluster.trust": "local"}
+LOG_IN = ("username", "password")
 CALENDAR = Calendar()
 date = CALENDAR.date
 
@@ -36,7 +37,11 @@ class Customer:
 
 @pytest.mark.parametrize("layout", ["collection", "storage", "encrypted"])
 def test_the_days_add_up_to_the_running_totals(start, layout, tmp_path):
-    world = start(**new_master_key(tmp_path / "key") if layout == "encrypted" else {"hub.tenant_isolation": layout})
+    keys = new_master_key(tmp_path / "key") if layout == "encrypted" else {}
+    world = start(**keys, **{"hub.tenant_isolation": "storage" if keys else layout})
+    if keys:
+        text = ctl_ok("tenancy", "decrypt", world.credentials_file, key=tmp_path / "key").decode()
+        world.root_credentials = lambda: [dict(line.split(": ", 1) for line in text.splitlines())[n] for n in LOG_IN]
     acme = Customer(world)
     add_points(acme.client(), range(5))
     CALENDAR.restart(world.node, 1)

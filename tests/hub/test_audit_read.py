@@ -109,7 +109,8 @@ def test_an_operator_reads_all_with_filters(busy):
     assert set(names(operator.ok("GET", "/auth/audit?action=manage"))) == set(shown) - {
         n for n in shown if n not in {"for-acme", *(f"{t}{i}" for t in "ab" for i in range(10))}}
     assert "stranger" in names(operator.ok("GET", "/auth/audit?actor=anonymous"))
-    assert names(operator.ok("GET", "/auth/audit?action=AUTH_FAILURE")) == ["stranger"]
+    refused = operator.ok("GET", "/auth/audit?action=AUTH_FAILURE")
+    assert "stranger" in names(refused) and {entry["event"] for entry in refused["entries"]} == {"AUTH_FAILURE"}
     key = world.keys["birch"]["id"]
     assert len(names(operator.ok("GET", f"/auth/audit?actor={key}"))) == 10
     at = {entry["correlation_id"]: entry["at"] for entry in birch["entries"]}

@@ -84,7 +84,7 @@ def test_a_report_of_the_sdk_lists_its_calls(make_node):
 
 def test_reports_are_encrypted_expire_and_are_erased(start_world, tmp_path):
     calendar = Calendar()
-    settings = {**new_master_key(tmp_path / "key"), "metering.report_retain_days": 1}
+    settings = {**new_master_key(tmp_path / "key"), "hub.tenant_isolation": "storage", "metering.report_retain_days": 1}
     world = start_world(calendar.clock(0), **settings)
     acme, birch = world.users.values()
     for day in range(3):

@@ -419,7 +419,8 @@ settings config::settings() const {
   s.graphql.complexity_max = size("graphql.max_complexity");
   const auto& audit = get("audit.enabled");
   s.audit.enabled = audit.set ? audit.boolean : s.cluster.enabled || s.auth.enabled;
-  s.metering = {whole("metering.retain_days"), whole("metering.report_retain_days")};
+  s.metering.retain_days = whole("metering.retain_days");
+  s.metering.report_retain_days = whole("metering.report_retain_days");
   s.audit.dir = text("audit.dir");
   s.audit.retain_days = whole("audit.retain_days");
   s.audit.on_failure = text("audit.on_failure");

@@ -126,7 +126,7 @@ def test_an_export_is_downloaded_and_deleted(live, staging):
 @pytest.mark.parametrize("form", ["backup", "jsonl", "npy"])
 def test_the_command_brings_an_export_here(tenants, live, tmp_path, form):
     live.put("docs", "a", "b")
-    live.client.ok("POST", "/collections", {"name": "empty", "dimension": 2})
+    live.client.ok("POST", "/collections", {"name": "unused", "dimension": 2})
     live.client.ok("POST", "/cypher", {"query": "CREATE (:Bee)"})
     here = tmp_path / "here"
     command = ("tenant", "export", "live", "--format", form, "--to", here)

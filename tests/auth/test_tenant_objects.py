@@ -268,8 +268,10 @@ def test_commands_take_a_name_for_the_id(tenants, ctl):
     assert ctl("tenant", "quota", "acme", "--vector-count", "5000000")["vectors"]["limit"] == 5_000_000
     assert ctl("keys", "create", "app", "--tenant", "acme")["tenant_id"] == acme
     assert [key["name"] for key in ctl("keys", "list", "--tenant", "acme")["keys"]] == ["app"]
-    assert ctl("backup", "create", "daily", "--user", "acme")
-    assert acme in ctl("migrate", "plan", "--default-owner", "acme", "--map", "docs=acme", "--dry-run", code=0).values()
+    assert ctl("backup", "list", "--user", "acme")["backups"] == []
+    plan = ("migrate", "plan", "--dry-run", "--default-owner", "acme")
+    assert acme in ctl(*plan).values()
+    assert "No tenant is named 'birch'" in ctl(*plan, "--map", "docs=acme,notes=birch", code=5)
     assert ctl("tenant", "cleanup", "acme")["tenant_id"] == acme
     birch = new_tenant()
     for _ in range(2):

@@ -84,7 +84,8 @@ def test_local_tenants_ip_lists_and_the_audit_log(shell):
     log_in_as_root(shell)
     key = key_in(shell.run(block("authentication", "tenant-admin")).of("keys create"))
     write(shell, "docs", "a", key=key)
-    assert call(shell, "/collections/docs", key)["owner_id"] == shell.ctl("tenant show acme")["tenant_id"]
+    acme = shell.ctl("tenant show acme")["tenant_id"]
+    assert call(shell, "/collections/docs", key)["owner_id"] == acme
 
     def try_the_key():
         assert refusal(shell, "/collections", key) == "IP_DENIED"
@@ -93,7 +94,7 @@ def test_local_tenants_ip_lists_and_the_audit_log(shell):
     shell.run("TENANT=acme")
     shell.run(block("security", "ip-lists"), replace={"--clear": try_the_key})
     assert contents(shell, key) == {"docs": ["a"]}
-    assert ACME in shell.run(block("security", "audit tail")).of("audit tail")
+    assert acme in shell.run(block("security", "audit tail")).of("audit tail")
     shell.stop_last_job()
     assert shell.ctl("audit verify --public-key audit.pub")["signed_seq"] > 0
 

@@ -52,6 +52,18 @@ def is_billed(hub, user, counted, exact_graph_bytes):
     return (held["vector_count"], held["storage_bytes"]) == by_deltas == stored
 
 
+def see_every_refusal(cluster, refused):
+    """A tenant whose last attempt met another fault shows as unanswered, so they need not show at once."""
+    seen = set()
+
+    def look():
+        shown = rejected_tenants(*cluster.alive())
+        seen.update(shown)
+        return shown <= refused <= seen
+
+    until(look)
+
+
 @pytest.mark.full
 @pytest.mark.timeout(900)
 @pytest.mark.parametrize("run", MEANINGS)
@@ -94,14 +106,14 @@ def test_the_hubs_figures_equal_a_recount(make_node, run):
         for user in users:
             visit(user, begin)
         for victim in (min(refused), max(refused)):
-            until(lambda: rejected_tenants(*cluster.alive()) == refused)
+            see_every_refusal(cluster, refused)
             for node in cluster.nodes:
                 if not node.running:
                     node.start()
             cluster.leader_of(victim).kill9()
             for user in chance.sample(users, TENANTS // 4):
                 visit(user, grow)
-        until(lambda: rejected_tenants(*cluster.alive()) == refused)
+        see_every_refusal(cluster, refused)
 
         counted = {user: visit(user, recount) for user in users}
         hub.heal()

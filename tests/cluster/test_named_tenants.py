@@ -36,6 +36,18 @@ def test_every_node_knows_a_new_tenant_at_once(make_local, replicas):
             assert names(client)[tenant] == client.ok("GET", f"/hub/tenant/{tenant}/stats")["name"] == f"t{n}"
 
 
+def test_a_tenant_is_active_wherever_it_is_led(make_local):
+    cluster = make_local(3, **{"cluster.groups": 3})
+    cluster.wait_for_balanced_leaders()
+    operator = cluster.any()
+    for n in range(24):
+        tenant = operator.ok("POST", TENANTS, {"name": f"t{n}"})["tenant_id"]
+        operator.ok("POST", f"/collections/docs/points?user_id={tenant}", {"points": [{"id": 1, "vector": [1, 0]}]})
+        assert operator.ok("GET", f"{TENANTS}/{tenant}")["state"] == "active"
+    rows = operator.ok("GET", TENANTS)["tenants"]
+    assert {row["state"] for row in rows} == {"active"} and len({row["leader"] for row in rows}) > 1
+
+
 def test_one_of_many_concurrent_requests_gets_a_name(make_local):
     cluster = make_local(3)
     key = operator_key(cluster)

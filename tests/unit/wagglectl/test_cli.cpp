@@ -121,6 +121,7 @@ TEST_CASE("names are percent-encoded, bodies say what was asked") {
 TEST_CASE("keys: bodies say what was asked, secrets are shown once, revoking asks") {
   scripted_node node([](const seen_request& r) {
     if (r.target == "/auth/login") return canned_answer{200, R"({"access_token":"t.o.k"})"};
+    if (r.target == "/cluster/tenants?name=acme") return canned_answer{200, R"({"tenants":[{"tenant_id":"T","name":"acme"}]})"};
     if (r.target.ends_with("/rotate"))
       return canned_answer{200, R"({"old_key_id":"a","new_key_id":"b","new_token":"wk_new","grace_until":1700000000})"};
     if (r.method == "POST")
@@ -132,7 +133,7 @@ TEST_CASE("keys: bodies say what was asked, secrets are shown once, revoking ask
   CHECK(has(run(node.url(), {"keys", "create", "ci"}).out, "wk_a_s"));
   CHECK(last().body == R"({"name":"ci","kind":"api"})");
   run(node.url(), {"keys", "create", "ci", "--permission", "read,write", "--function", "search", "--collection", "docs",
-                   "--tenant", "T", "--expires-in", "60", "--kind", "mcp"});
+                   "--tenant", "acme", "--expires-in", "60", "--kind", "mcp"});
   CHECK(last().body == R"({"name":"ci","kind":"mcp","permissions":["read","write"],"allowed_functions":["search"],)"
                        R"("scopes":[{"collection":"docs","permissions":["read","write"]}],"tenant_id":"T","expires_in":60})");
   const auto list = run(node.url(), {"keys", "list"});

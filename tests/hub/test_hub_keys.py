@@ -44,7 +44,7 @@ def test_a_keys_life(world, ctl):
     assert made["key"] not in json.dumps([listed, everybodys, shown])
 
     before = world.hub.asked()
-    code, revoked = ctl("revoke", made["id"], "--yes")
+    code, revoked = ctl("revoke", made["id"], "--yes", environment={"WAGGLE_HUB__PROTOCOL": "paths"})  # no probe to count
     assert code == 0 and revoked == {"id": made["id"], "revoked": True, "node": f"http://127.0.0.1:{world.node.port}"}
     assert client.get("/collections").code == "AUTH_INVALID_KEY", "the node remembers it no more"
     assert world.hub.asked() == before + 1, "and has asked again"

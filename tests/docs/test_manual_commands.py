@@ -154,7 +154,8 @@ def test_two_tenants_on_the_cluster_of_the_readme(tmp_path, monkeypatch):
 def test_every_page_with_commands_is_followed():
     pages = [*REPOSITORY.glob("docs/guides/*.md"), *REPOSITORY.glob("docs/reference/*.md")]
     with_commands = {f"{page.parent.name}/{page.stem}" for page in pages if any(examples(page))}
-    assert with_commands - {"guides/embeddings", "reference/configuration"} == {f"guides/{guide}" for guide in GUIDES}
+    followed_elsewhere = {"guides/embeddings", "guides/multi-tenant", "reference/configuration"}
+    assert with_commands - followed_elsewhere == {f"guides/{guide}" for guide in GUIDES}
 
 
 @pytest.mark.full

@@ -44,6 +44,15 @@ def test_hivehub(shell):
     assert json.loads(shell.run(events).of("curl")) == json.loads(events.text.split("# ")[-1])
 
 
+def test_plans(shell):
+    shell.write("config.yml", block("quotas-and-metering", "plans:"))
+    start_with_hub(shell)
+    shell.run(f"""curl -s localhost:12001/__mock/quotas/{BIRCH} -d '{{"omit":["storage_bytes","requests_per_day"]}}'""")
+    quota = call(shell, "/hub/usage/quota", BIRCH_KEY)["quota"]
+    assert quota["plan"] == "free"
+    assert (quota["storage"]["limit"], quota["rate_limits"]["requests_per_day"]) == (100 << 20, 10_000)
+
+
 def test_quotas(shell):
     start_with_hub(shell)
     write(shell, "docs", "a", key=ACME_KEY)

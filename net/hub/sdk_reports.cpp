@@ -86,6 +86,17 @@ client::reply<void> client::register_new(vector_report& report, collection_list 
     if (unregistered_names(totals, listed.collections).empty()) worst = {};
   }
   report.own = claim_records(totals, listed.collections, report.claims);
+  // With nothing to bill, this is the only sign that a default stands in for the user's vector limit.
+  if (!refused && listed.collections.empty() && totals.all == vector_totals{}) {
+    hub_call how;
+    how.item = to_string(totals.user);
+    auto checking = ask_quota(via_.quota, totals.user, "insert", 0, std::move(how));
+    const auto verdict = co_await std::move(checking);
+    if (!verdict) co_return verdict.error();
+    if (may_reject_project(verdict->status))
+      co_return failure(ec::forbidden, rejection("the request for the vector limit", verdict->status).message +
+                                           "; it may need the tenant's project");
+  }
   // A refused collection is billed under another record, if there is one.
   if (!report.own.empty() || totals.all == vector_totals{}) co_return worst;
   keep_worst(worst, refused);

@@ -1,6 +1,8 @@
 #include "tools/mock-hub/control_api.hpp"
 
+#include <algorithm>
 #include <charconv>
+#include <initializer_list>
 
 #include "base/text_out.hpp"
 #include "tools/mock-hub/shapes.hpp"
@@ -13,6 +15,15 @@ answer control_ok(json::value body) {
   answer a;
   a.body = std::move(body);
   return a;
+}
+
+/// A change that names anything but `members` is refused, since it would seem to have been made.
+json::object parse_change(std::string_view text, std::initializer_list<std::string_view> members) {
+  auto body = parse_object(text);
+  for (const auto& member : body)
+    if (const std::string name(member.key()); std::ranges::find(members, name) == members.end())
+      throw refusal(400, "there is no member " + name);
+  return body;
 }
 }  // namespace
 
@@ -67,14 +78,15 @@ answer control_api::list_users(const parameters&) {
 }
 
 answer control_api::add_user(const parameters&) {
-  return control_ok(user_body(state_.add_user(read_user(parse_object(call_.body), at_))));
+  const auto body = parse_change(call_.body, {"id", "name", "email", "plan", "status", "limits", "ip_lists", "projects"});
+  return control_ok(user_body(state_.add_user(read_user(body, at_))));
 }
 
 answer control_api::show_user(const parameters& p) { return control_ok(user_body(state_.find_user(p.at("id")))); }
 
 answer control_api::edit_user(const parameters& p) {
   auto& who = state_.find_user(p.at("id"));
-  const auto body = parse_object(call_.body);
+  const auto body = parse_change(call_.body, {"name", "email", "plan", "status", "limits", "ip_lists", "projects"});
   const auto* lists = find_object(body, "ip_lists");
   auto changed = who;
   changed.name = text_or(body, "name", who.name);
@@ -82,6 +94,8 @@ answer control_api::edit_user(const parameters& p) {
   changed.plan = text_or(body, "plan", who.plan);
   state_.set_status(changed, text_or(body, "status", who.status));
   if (lists) changed.ip_lists = *lists;
+  if (const auto* limits = find_object(body, "limits")) read_limits(changed.limits, *limits);
+  changed.projects = find_texts(body, "projects").value_or(who.projects);
   who = changed;
   return control_ok(user_body(who));
 }
@@ -136,7 +150,7 @@ answer control_api::show_quota(const parameters& p) {
 
 answer control_api::set_quota(const parameters& p) {
   auto& who = state_.find_user(p.at("id"));
-  const auto body = parse_object(call_.body);
+  const auto body = parse_change(call_.body, {"limits", "omit", "shape", "nested", "period", "lease"});
   auto changed = who;
   if (const auto* limits = find_object(body, "limits")) read_limits(changed.limits, *limits);
   for (const auto& name : find_texts(body, "omit").value_or(std::vector<std::string>())) changed.limits.erase(name);

@@ -24,6 +24,7 @@
 #include "tools/wagglectl/reembed_command.hpp"
 #include "tools/wagglectl/tenancy.hpp"
 #include "tools/wagglectl/tenant_arguments.hpp"
+#include "tools/wagglectl/tenant_billing.hpp"
 #include "tools/wagglectl/tenant_copies.hpp"
 #include "tools/wagglectl/tenant_names.hpp"
 #include "tools/wagglectl/upgrade.hpp"
@@ -86,6 +87,7 @@ struct command_line {
   CLI::App* tenant_cleanup = nullptr;
   bool delete_backups = false;
   std::vector<CLI::App*> tenant_acts;
+  std::optional<tenant_billing_commands> tenant_billing;
   std::optional<tenant_copy_commands> tenant_copies;
   std::optional<tenant_name_commands> tenant_names;
   std::optional<tenancy_commands> tenancy;
@@ -318,6 +320,7 @@ struct command_line {
     q->add_flag("--clear", quota.clear, "Remove the overrides that this command does not name");
     for (auto* command : {c, tenant_list, tenant_show, tenant_cleanup, q}) command->fallthrough();
     tenant_copies.emplace(*tenant);
+    tenant_billing.emplace(*tenant);
   }
   void add_migrate() {
     auto* all = app.add_subcommand("migrate", "Assign collections from standalone mode to tenants in multi-tenant mode");
@@ -440,6 +443,7 @@ outcome<exit_code> dispatch(command_line& line, console& io, const environment& 
   if (line.tenant_quota->parsed()) return run_tenant_quota(*context, line.quota);
   if (line.tenant_cleanup->parsed()) return run_tenant_cleanup(*context, line.tenant_id, line.delete_backups);
   if (line.tenant_names->parsed()) return line.tenant_names->run(*context);
+  if (line.tenant_billing->parsed()) return line.tenant_billing->run(*context);
   if (line.tenant_copies->parsed()) return line.tenant_copies->run(*context);
   for (const auto* act : line.tenant_acts)
     if (act->parsed()) return run_tenant_act(*context, line.tenant_id, act->get_name());

@@ -9,6 +9,7 @@
 #include "base/log.hpp"
 #include "base/text_out.hpp"
 #include "base/uuid.hpp"
+#include "net/hub/hub_faults.hpp"
 #include "net/hub/hub_plan.hpp"
 
 namespace waggle {
@@ -31,6 +32,11 @@ constexpr std::int64_t for_ever_ms = std::int64_t{1000} * 3600 * 24 * 3650;
 constexpr std::int64_t once_valid_ms = 3'600'000;
 
 std::int64_t ms(std::int64_t seconds) { return 1000 * seconds; }
+
+/// `forget_quota` has been called since HiveHub's last answer, which then serves only during an outage.
+bool is_outdated(const hub_question<tenant_id, hub_quota>::known_answer& known) {
+  return known.age != freshness::absent && known.value.refresh_ms == 0;
+}
 
 /// In the order of `freshness`.
 std::array<counter_cell*, 4> lookup_cells(metric_registry& metrics) {
@@ -267,12 +273,11 @@ void hub_client::forget_keys_of(const tenant_id& user) {
 }
 
 void hub_client::forget_quota(const tenant_id& user) {
+  auto last = quotas_.known(user).value;
+  last.refresh_ms = 0;
   quotas_.forget_if([&](const tenant_id& known, const hub_quota&) { return known == user; });
+  quotas_.learn(user, std::move(last));
   ++quota_version_;
-  if (!plans_ || !plans_->has_plans()) return;
-  // These answers may be the ones that name the plan. A suspension is not forgotten.
-  forget_keys_of(user);
-  users_.forget_if([&](const tenant_id& known, bool active) { return known == user && active; });
 }
 
 void hub_client::note_plan(const tenant_id& user, const std::optional<std::string>& plan) {
@@ -342,26 +347,41 @@ hub_client::quota_answer hub_client::quota_of(const tenant_id& user) {
 }
 
 std::optional<hub_quota> hub_client::known_quota(const tenant_id& user) {
-  if (get_quota_path_.empty()) return hub_quota{};
   const auto known = quota_of(user);
+  if (is_outdated(known)) return std::nullopt;
+  if (get_quota_path_.empty()) return hub_quota{};
   if (known.age != freshness::fresh) return std::nullopt;
   return known.value;
 }
 
 boost::asio::awaitable<result<hub_quota>> hub_client::quota(tenant_id user, std::string_view trace) {
-  if (get_quota_path_.empty()) co_return hub_quota{};
   auto known = quota_of(user);
+  const bool outdated = is_outdated(known);
+  if (get_quota_path_.empty() && !outdated) co_return hub_quota{};
+  if (outdated) known.age = freshness::absent;
   auto ask = [this, user, trace = std::string(trace)] { return look_up_quota(user, trace); };
-  co_return co_await quotas_.ask(user, std::move(known), std::move(ask));
+  auto said = co_await quotas_.ask(user, known, std::move(ask));
+  if (get_quota_path_.empty()) co_return hub_quota{};
+  if (!said && said.error().code == ec::hub_unavailable && outdated && known.value.said_ms != 0) co_return known.value;
+  co_return said;
 }
 
 boost::asio::awaitable<result<hub_verdict<hub_quota>>> hub_client::look_up_quota(const tenant_id& user,
                                                                                 const std::string& trace) {
   const auto sdk = co_await speaks_sdk();
   if (!sdk) co_return sdk.error();
+  const auto known = quotas_.known(user);
+  // Under `paths` the limits need not name the plan, so a change of plan shows only in the answer about the user.
+  // That answer must not end a suspension that an event has just announced.
+  bool needs_plan = !*sdk && is_outdated(known) && plans_ && plans_->has_plans() && !get_user_path_.empty() &&
+                    !is_announced_inactive(user);
+  if (get_quota_path_.empty()) {
+    if (needs_plan)
+      if (const auto asked = co_await look_up(user, trace); !asked) co_return asked.error();
+    co_return hub_verdict<hub_quota>{dated({}), std::nullopt};
+  }
   if (*sdk) {
-    const auto known = quotas_.known(user);
-    const auto last = known.age == freshness::absent ? std::nullopt : std::optional(known.value);
+    const auto last = known.value.said_ms == 0 ? std::nullopt : std::optional(known.value);
     const auto given = co_await sdk_.vector_quota(user, last, trace);
     if (!given) co_return given.error();
     auto limits = given->value_or(hub_quota{});
@@ -381,13 +401,19 @@ boost::asio::awaitable<result<hub_verdict<hub_quota>>> hub_client::look_up_quota
     said = read_quota_answer(reply.status, reply.body);
     if (!said) return said.error();
     said->value = dated(said->value);
-    note_plan(user, read_plan(reply.body));
+    const auto plan = read_plan(reply.body);
+    note_plan(user, plan);
+    needs_plan = needs_plan && !plan && !said->refusal;
     if (plans_) plans_->note_limits(user, said->value);
     return {};
   };
   hub_call how{"", trace};
   const auto called = co_await quota_line_.call(std::move(request), std::move(read), std::move(how));
   if (!called) co_return called.error();
+  if (needs_plan) {
+    quotas_.offer(user, said->value);
+    (void)co_await look_up(user, trace);  // Should it fail, the next answer about a key or the user names the plan.
+  }
   co_return std::move(said);
 }
 
@@ -435,13 +461,13 @@ boost::asio::awaitable<result<void>> hub_client::report_usage(tenant_id user, st
   if (sent && status == 404) sent = failure(ec::tenant_not_found, "HiveHub does not know the user");
   if (sent && status >= 400 && status != 409) sent = rejection("the report", status);
   reports_.counter({!sent ? "failure" : status == 409 ? "duplicate" : "success"}).add();
-  co_return sent;
+  co_return in_operators_words(sent);
 }
 
 boost::asio::awaitable<result<void>> hub_client::report_totals(const hub_totals& totals, const totals_source& source) {
   const auto sent = co_await sdk_.report(totals, source);
   reports_.counter({sent ? "success" : "failure"}).add();
-  co_return sent;
+  co_return in_operators_words(sent);
 }
 
 /// The SDK has no operation log, so this call is the same under both protocols.

@@ -20,6 +20,7 @@
 #include "config/hub_protocol.hpp"
 #include "config/settings.hpp"
 #include "net/http/client.hpp"
+#include "net/hub/hub_faults.hpp"
 #include "net/hub/hub_line.hpp"
 #include "net/hub/hub_probe.hpp"
 #include "net/hub/hub_wire.hpp"
@@ -73,8 +74,7 @@ boost::asio::awaitable<result<hub_protocol>> hub_detector::known() {
     co_await probed_.wait(over, std::chrono::milliseconds(left_ms));
   }
   if (protocol() != hub_protocol::unknown) co_return protocol();
-  failure why(ec::hub_unavailable);
-  if (const auto found = fault(); !found.empty()) why.message = found;
+  auto why = unavailable_for(fault());
   why.log_text = "HiveHub's protocol is not known yet";
   why.retry_after_seconds = static_cast<int>(1 + std::max<std::int64_t>(0, held_until_ms_ - now_ms()) / 1000);
   co_return why;

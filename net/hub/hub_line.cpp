@@ -6,6 +6,7 @@
 #include "actors/runtime/async_event.hpp"
 #include "base/log.hpp"
 #include "net/http/retry_after.hpp"
+#include "net/hub/hub_faults.hpp"
 #include "net/hub/hub_wire.hpp"
 #include "net/hub/sdk_wire.hpp"
 
@@ -201,9 +202,10 @@ hub_line::attempt hub_line::judge(const http_client_request& request, const http
 failure hub_line::unavailable(std::string_view item, std::string log_text) {
   if (may_warn())
     log_event(log_level::warn, "hub", "HiveHub does not answer", {{"operation", operation_}, {"why", log_text}});
-  failure f(ec::hub_unavailable);
-  if (key_rejected_us_ > key_taken_us_) f.message = hub_key_rejected;
-  if (route_missing_) f.message = hub_routes_missing;
+  std::string_view fault;
+  if (key_rejected_us_ > key_taken_us_) fault = hub_key_rejected;
+  if (route_missing_) fault = hub_routes_missing;
+  auto f = unavailable_for(fault);
   f.log_text = std::move(log_text);
   const std::lock_guard lock(mutex_);
   const auto wait_ms = std::max(breaker_.retry_ms(item, now_ms()), held_until_ms_ - now_ms());

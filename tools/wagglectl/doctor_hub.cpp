@@ -1,5 +1,7 @@
 #include "tools/wagglectl/doctor_hub.hpp"
 
+#include "actors/protocol/hub_silence.hpp"
+#include "net/hub/hub_faults.hpp"
 #include "net/hub/hub_probe.hpp"
 #include "net/hub/hub_wire.hpp"
 #include "tools/wagglectl/hub_connection.hpp"
@@ -34,20 +36,24 @@ finding judge_hub(const hub_settings& hub, int timeout_ms) {
 
 /// `response` is that of /cluster/health, and `health` its body.
 std::optional<finding> judge_nodes_view(const http_response& response, json_value health) {
-  // The operator's own key meets the missing route too, and then the 503 says so.
-  if (response.body.find(hub_routes_missing) != std::string::npos) {
+  // The operator's own key may meet the fault too, and then the response is a client's 503.
+  const auto says = [&response](std::string_view text) { return response.body.find(text) != std::string::npos; };
+  std::string_view fault;
+  for (const auto& one : hub_faults)
+    if (says(one.for_operator) || (response.status != 200 && says(one.for_client))) fault = one.for_operator;
+  if (fault == hub_routes_missing) {
     const bool sdk = text_of(health["hivehub_protocol"]) == "sdk";
     const std::string used = sdk ? "sdk" : "paths", other = sdk ? "paths" : "sdk";
     return finding{hub_check, verdict::fault, "HiveHub lacks the routes of hub.protocol: " + used,
                    "set hub.protocol: " + other + " or correct hub.api_url; " + probe_remedy};
   }
-  for (const auto fault : {hub_key_rejected, hub_speaks_neither})
-    if (response.body.find(fault) != std::string::npos)
-      return finding{hub_check, verdict::fault, std::string(fault), probe_remedy};
-  if (response.body.find(hub_keys_unsupported) != std::string::npos)
+  if (!fault.empty()) return finding{hub_check, verdict::fault, std::string(fault), probe_remedy};
+  if (says(hub_keys_unsupported))
     return finding{hub_check, verdict::warning, "the node speaks sdk, so it accepts no HiveHub key", probe_remedy};
   if (health["hivehub_error"].is_string())
     return finding{hub_check, verdict::fault, printable(text_of(health["hivehub_error"])), probe_remedy};
+  if (says(hub_silent) || error_code_of(response) == "HUB_UNAVAILABLE")
+    return finding{hub_check, verdict::warning, std::string(hub_silent), "see the runbook 'HiveHub is unreachable'"};
   const auto connection = text_of(health["hivehub_connection"]);
   if (connection == "connected") return finding{hub_check, verdict::ok, "the node has met no missing route", ""};
   if (connection == "disconnected") return finding{hub_check, verdict::warning, "the node's calls fail", probe_remedy};

@@ -139,7 +139,7 @@ backup_commands::backup_commands(CLI::App& app) {
   restore_ = command("restore", "Restore collections from a backup or to a point in time");
   auto* saved = restore_->add_option("id", id_, "UUID of the backup");
   auto* time = restore_->add_option("--at", at_, "Restore to this point in time, such as 2026-11-21T08:30:00Z")->type_name("TIME");
-  auto* position = restore_->add_option("--lsn", lsn_, "Restore to this log sequence number; see `backup restore-points`")->type_name("N");
+  auto* position = restore_->add_option("--lsn", lsn_, "Restore to this log sequence number; see `backup restore-points`");
   for (auto* one : {time, position}) one->excludes(saved);
   time->excludes(position);
   restore_->add_option("--suffix", suffix_, "Append this suffix, such as _old, to collection names not given in --rename");

@@ -20,6 +20,7 @@
 #include "tools/wagglectl/import_arguments.hpp"
 #include "tools/wagglectl/migrate.hpp"
 #include "tools/wagglectl/moves.hpp"
+#include "tools/wagglectl/number_options.hpp"
 #include "tools/wagglectl/point_commands.hpp"
 #include "tools/wagglectl/reembed_command.hpp"
 #include "tools/wagglectl/tenancy.hpp"
@@ -156,6 +157,7 @@ struct command_line {
         ->required()
         ->check(CLI::IsMember({"bash", "zsh", "fish"}));
     add_tenant_arguments(app);
+    require_decimal_integers(app);
   }
 
  private:

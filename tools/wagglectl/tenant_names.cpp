@@ -7,6 +7,7 @@
 #include "base/text_out.hpp"
 #include "base/uuid.hpp"
 #include "tools/wagglectl/json_fields.hpp"
+#include "tools/wagglectl/number_options.hpp"
 
 namespace waggle::ctl {
 
@@ -18,7 +19,9 @@ void add_limit_options(CLI::App& command, std::map<std::string, std::optional<st
     std::ranges::replace(option, '_', '-');
     std::string help = "Maximum " + std::string(name);
     std::ranges::replace(help, '_', ' ');
-    command.add_option(option, limits[name], help);
+    const bool is_size = option.ends_with("-bytes");
+    auto* added = command.add_option(option, limits[name], help + (is_size ? ", such as 100MiB" : ""));
+    if (is_size) added->transform(as_bytes());
   }
 }
 

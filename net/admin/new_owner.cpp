@@ -8,6 +8,7 @@
 namespace waggle::rest {
 
 boost::asio::awaitable<result<void>> check_owner_exists(transfer_context& c, tenant_id owner) {
+  if (!c.config.hub.enabled) co_return result<void>();  // A copy may create its target.
   const auto exists = co_await c.door.tenant_exists(owner, trace_parent(c.http()));
   if (exists && *exists) co_return result<void>();
   if (exists)

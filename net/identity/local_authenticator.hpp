@@ -1,6 +1,7 @@
 #pragma once
 // Local keys, and tokens of local users (contract auth.md §1, §2, §9). Any thread.
 #include <atomic>
+#include <functional>
 
 #include "actors/identity/local_identity.hpp"
 #include "config/settings.hpp"
@@ -12,8 +13,11 @@ namespace waggle {
 
 class local_authenticator final : public authenticator {
  public:
-  local_authenticator(local_identity& identity, const settings& config, const clock& time)
+  using tenant_lookup = std::function<boost::asio::awaitable<result<bool>>(tenant_id)>;
+
+  local_authenticator(local_identity& identity, const settings& config, const clock& time, tenant_lookup exists)
       : identity_(identity),
+        exists_(std::move(exists)),
         cluster_mode_(config.cluster.enabled),
         query_key_(config.auth.allow_query_api_key),
         qdrant_key_(config.qdrant.api_key, qdrant_key_owner()),
@@ -23,6 +27,7 @@ class local_authenticator final : public authenticator {
   boost::asio::awaitable<result<principal_ptr>> identify(http_request& request) override;
   boost::asio::awaitable<result<principal_ptr>> check_key(const http_request& request, const principal& asker,
                                                           std::string_view key) override;
+  boost::asio::awaitable<result<bool>> tenant_exists(tenant_id tenant, std::string_view) override { return exists_(tenant); }
   bool admits_address(const principal& who, const ip_address& client) const override;
   door_counts counts() const override;
   bool mandatory() const override { return true; }
@@ -36,6 +41,7 @@ class local_authenticator final : public authenticator {
   result<principal_ptr> look(http_request& request, bool blocked);
 
   local_identity& identity_;
+  const tenant_lookup exists_;
   const bool cluster_mode_;
   const bool query_key_;
   const configured_key qdrant_key_;  ///< never set in cluster mode

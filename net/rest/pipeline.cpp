@@ -63,6 +63,12 @@ bool manages_bolt_transaction(const http_request& request, const route& to) {
   return request.protocol == bolt_protocol && (to.method == "DELETE" || to.path.ends_with("/commit") || to.path.ends_with("/keep-alive"));
 }
 
+/// Backups remain after an erasure or the loss of the data directory, and usage counters after an erasure.
+bool outlives_tenant(std::string_view function, tenant_state state) {
+  if (function.starts_with("usage.")) return state == tenant_state::deleted;
+  return function.starts_with("backup.") && function != "backup.create" && function != "backup.upload" && function != "backup.set_schedule";
+}
+
 answer answer_not_implemented() { co_return failure(ec::not_implemented); }
 
 /// Who gives a collection away names its owner with it: `user_{uuid}:docs`.
@@ -302,6 +308,9 @@ boost::asio::awaitable<result<http_response>> pipeline::answer_as(principal_ptr 
     if (auto placed = check_qdrant_prefix(table_, request, match); !placed) co_return placed.error();
   if (!match.found) co_return missing_route(request, match);
   if (auto admitted = admit(*who, *match.found); !admitted) co_return admitted.error();
+  // Ignoring it would put the data of all the caller's tenants into one space.
+  if (!config_.cluster.enabled && request.header("x-hivehub-user-id"))
+    co_return failure::validation("x-hivehub-user-id", "names a tenant, but this node is single-tenant; omit it, or set cluster.enabled");
   if (auto fits = check_method(*match.found, request); !fits) co_return fits.error();
   if (auto owner = acting_by_name(who, match); owner != who) outcome.who = who = std::move(owner);
   if (outcome.who) request.memory->set_owner(who->tenant.value_or(tenant_id()));
@@ -337,6 +346,14 @@ boost::asio::awaitable<result<http_response>> pipeline::answer_as(principal_ptr 
     if (outcome.was_in_doubt) co_return failure(ec::not_ready);
   }
   if (audit_ && audit_->must_refuse(*match.found)) co_return failure(ec::audit_unavailable);
+  bool tenant_is_absent = false;
+  if (ops::is_backend_for_tenant(*who, request_config_)) {
+    const auto exists = co_await door_.tenant_exists(*who->tenant, {});
+    if (!exists) co_return exists.error();
+    tenant_is_absent = !*exists;
+    if (tenant_is_absent && !outlives_tenant(match.found->function, tenants_.standings.state_of(*who->tenant)))
+      co_return failure(ec::tenant_not_found, "Tenant " + to_string(*who->tenant) + " does not exist; check the ID, or create the tenant first");
+  }
   // The first is the client's. A proxy may append another, which differs for each retry.
   const auto key = request.header("X-Waggle-Request-Id");
   if (key && !is_header_id(*key, limits::correlation_id_bytes_max))
@@ -351,7 +368,7 @@ boost::asio::awaitable<result<http_response>> pipeline::answer_as(principal_ptr 
   const bool counts = is_billed(*who, *match.found);
   const auto& tenant = scope.who().tenant();
   const auto began_us = system_clock().steady_us();
-  const bool is_exempt = is_free || ops::administers_tenant(*who, request_config_, match.found->function);
+  const bool is_exempt = is_free || tenant_is_absent || ops::administers_tenant(*who, request_config_, match.found->function);
   const admission_options options{activity::request, counts, is_exempt ? std::nullopt : rates_of(*who), waits_for,
                                   !is_exempt && ops::is_metered(*who, request_config_)};
   admission_ticket mine;

@@ -2,6 +2,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "actors/identity/account_scopes.hpp"
 #include "base/log.hpp"
 #include "base/uuid.hpp"
 #include "cluster/control/peer_card.hpp"
@@ -13,6 +14,18 @@
 
 namespace waggle {
 namespace {
+
+/// An erased tenant keeps its record and account, and exists again only with a name, data or a credential.
+boost::asio::awaitable<result<bool>> local_tenant_exists(const control_records& records, tenant_roll& roll,
+                                                         account_board& accounts, tenant_id tenant) {
+  const auto found = records.standings.find(tenant);
+  const bool erased = found.standing.state == tenant_state::deleted && found.standing.name.empty();
+  if (!erased && (found.version > 0 || accounts.bytes_of(tenant).value_or(0) > 0)) co_return true;
+  if (has_records_of(*records.identities, tenant)) co_return true;
+  const auto account = co_await roll.account(tenant);
+  if (!account) co_return account.error();
+  co_return account->has_value() && (!erased || (*account)->now.has_data());
+}
 
 /// Names this data in usage reports, for as long as it lives.
 result<std::string> cluster_id_of(const std::string& data_dir) {
@@ -54,7 +67,8 @@ hub_detector& node::open_detector() {
 
 result<void> node::open_door() {
   std::unique_ptr<local_authenticator> local;
-  if (access_->identity) local = std::make_unique<local_authenticator>(*access_->identity, config_, clock_);
+  const auto exists = [this](tenant_id tenant) { return local_tenant_exists(known_, *data_->roll, accounts_, tenant); };
+  if (access_->identity) local = std::make_unique<local_authenticator>(*access_->identity, config_, clock_, exists);
   if (!config_.hub.enabled) {
     if (local)
       access_->door = std::move(local);

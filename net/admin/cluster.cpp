@@ -157,7 +157,7 @@ answer tenant_stats(tenant_admin_context& c) {
   w.member("backups", *backups).member("state", state);
   const auto place = place_of(c.node, *tenant);
   w.member("leader", place.leader).key("replicas").value(place.replicas).key("quota");
-  write_quota(w, *tenant, limits, *account, now_ms());
+  write_quota(w, *tenant, limits, *account, now_ms(), c.standings.limits_of(*tenant, now_ms()));
   const auto use = co_await c.ledgers.use_of(*tenant);
   if (!use) co_return use.error();
   write_moment(w, "last_request_at", use->last_ms);

@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <array>
+#include <string>
 
 #include "base/datetime.hpp"
+#include "net/admin/usage_shapes.hpp"
 
 namespace waggle::rest {
 namespace {
@@ -55,8 +57,9 @@ limits_override override_from(const limit_values& values, std::int64_t expires_m
           expires_ms};
 }
 
-result<void> read_override_limits(json_value given, limit_values& values) {
-  std::array<bool, override_members.size()> named{};
+using named_limits = std::array<bool, override_members.size()>;
+
+result<void> read_override_limits(json_value given, limit_values& values, named_limits& named) {
   for (const auto field : given.as_object()) {
     const auto has_name = [&field](const override_member& one) { return std::ranges::count(one.names, field.key) > 0; };
     const auto* member = std::ranges::find_if(override_members, has_name);
@@ -77,6 +80,31 @@ result<void> read_override_limits(json_value given, limit_values& values) {
   return {};
 }
 
+/// One expiry holds for all of a tenant's overrides, so a request must not change how long a limit lasts by omission.
+result<void> check_shared_expiry(const limits_override& present, const limit_values& values, const named_limits& named,
+                                 std::optional<std::int64_t> named_expiry_ms) {
+  const auto before = limit_values_of(present.quota, present.rates);
+  std::string kept, added;
+  for (std::size_t i = 0; i < values.size(); ++i) {
+    if (!values[i] || (named[i] && before[i])) continue;
+    auto& list = named[i] ? added : kept;
+    list.append(list.empty() ? "" : ", ").append(override_members[i].names.front());
+  }
+  const bool is_temporary = present.expires_ms != 0;
+  const auto lasts = is_temporary ? "until " + format_rfc3339(present.expires_ms) : "permanently";
+  if (!named_expiry_ms) {
+    if (!is_temporary || added.empty()) return {};
+    return failure::validation("expires_at", "is required to add " + added +
+                                                 ": a tenant's overrides share one expiry, and hold " + lasts +
+                                                 "; repeat that time, or name every limit with another expiry");
+  }
+  const bool moves_only_expiry = is_temporary && std::ranges::count(named, true) == 0;
+  if (*named_expiry_ms == present.expires_ms || kept.empty() || moves_only_expiry) return {};
+  return failure::validation(
+      "expires_at", "would also apply to " + kept + ", now set " + lasts +
+                        ": a tenant's overrides share one expiry; name these limits too, or leave the expiry as it is");
+}
+
 }  // namespace
 
 result<std::optional<limits_override>> change_quota_override(const std::optional<limits_override>& present,
@@ -95,12 +123,27 @@ result<std::optional<limits_override>> change_quota_override(const std::optional
   }
   if (d.failed()) return d.fault();
   auto values = keeps ? limit_values_of(present->quota, present->rates) : limit_values();
+  named_limits named{};
   if (given.present())
-    if (const auto read = read_override_limits(given, values); !read) return read.error();
+    if (const auto read = read_override_limits(given, values, named); !read) return read.error();
+  const auto named_expiry_ms = names_expiry ? std::optional(expires_ms) : std::nullopt;
+  if (keeps)
+    if (const auto shared = check_shared_expiry(*present, values, named, named_expiry_ms); !shared)
+      return shared.error();
   if (std::ranges::any_of(values, [](const auto& value) { return value.has_value(); }))
     return std::optional(override_from(values, expires_ms));
   if (until) return failure::validation("expires_at", "needs a limit: the tenant would have no override");
   return std::optional<limits_override>();
+}
+
+void write_override(json_writer& w, const limits_override& set) {
+  const auto values = limit_values_of(set.quota, set.rates);
+  w.begin_object().key("limits").begin_object();
+  for (std::size_t i = 0; i < values.size(); ++i)
+    if (const auto value = values[i]) w.member(override_members[i].names.front(), *value);
+  w.end_object();
+  write_moment(w, "expires_at", set.expires_ms);
+  w.end_object();
 }
 
 result<void> check_within_plan(const limits_override& wanted, const tenant_limits& plan) {

@@ -93,7 +93,8 @@ answer describe_tenant(tenant_admin_context& c, tenant_id tenant) {
   std::string out;
   json_writer w(out);
   write_tenant_members(w.begin_object(), c, lines->front(), awake->front());
-  write_quota(w.key("quota"), tenant, limits, lines->front().account, system_clock().unix_ms());
+  const auto now = system_clock().unix_ms();
+  write_quota(w.key("quota"), tenant, limits, lines->front().account, now, c.standings.limits_of(tenant, now));
   w.end_object();
   co_return json_response(std::move(out));
 }

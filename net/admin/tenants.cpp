@@ -128,7 +128,7 @@ answer tenant_set_quota(tenant_admin_context& c) {
   const auto limits = co_await c.limits.find(*tenant);
   std::string out;
   json_writer w(out);
-  write_quota(w, *tenant, limits, account->value_or(tenant_record{}), system_clock().unix_ms());
+  write_quota(w, *tenant, limits, account->value_or(tenant_record{}), system_clock().unix_ms(), c.standings.limits_of(*tenant, now_ms));
   co_return json_response(std::move(out));
 }
 

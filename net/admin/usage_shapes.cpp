@@ -3,6 +3,7 @@
 #include <cmath>
 
 #include "base/clock.hpp"
+#include "net/admin/quota_override.hpp"
 #include "storage/apply/tenant_record.hpp"
 
 namespace waggle::rest {
@@ -84,7 +85,7 @@ quota_sections quota_sections_of(const tenant_limits& limits, const tenant_recor
 }
 
 void write_quota(json_writer& w, const tenant_id& tenant, const tenant_limits& limits, const tenant_record& account,
-                 std::int64_t now_unix_ms) {
+                 std::int64_t now_unix_ms, const std::optional<limits_override>& overrides) {
   const auto& quota = limits.quota;
   const auto sections = quota_sections_of(limits, account);
   w.begin_object().member("tenant_id", to_string(tenant)).key("plan");
@@ -99,6 +100,7 @@ void write_quota(json_writer& w, const tenant_id& tenant, const tenant_limits& l
   write_period(w, now_unix_ms);
   w.end_object().member("source", name_of(limits.origin));
   write_moment(w, "updated_at", limits.updated_ms);
+  if (overrides) write_override(w.key("overrides"), *overrides);
   w.end_object();
 }
 

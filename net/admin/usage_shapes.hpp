@@ -23,6 +23,6 @@ void write_period(json_writer& w, std::int64_t now_unix_ms);
 quota_sections quota_sections_of(const tenant_limits& limits, const tenant_record& account);
 /// The object of GET /hub/usage/quota.
 void write_quota(json_writer& w, const tenant_id& tenant, const tenant_limits& limits, const tenant_record& account,
-                 std::int64_t now_unix_ms);
+                 std::int64_t now_unix_ms, const std::optional<limits_override>& overrides = std::nullopt);
 
 }  // namespace waggle::rest

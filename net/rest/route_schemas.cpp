@@ -90,7 +90,7 @@ constexpr named_schema named[] = {
     {"Limit", "{limit: integer | null, used: integer, remaining: integer | null}"},
     {"TenantProject", "{tenant_id: string, project_id: string | null, observed_project_id: string | null}"},
     {"Quota", "{tenant_id: string, plan: string | null, storage: Limit, vectors: Limit, collections: Limit, graph: {nodes: Limit, relationships: Limit, storage: Limit},"
-              " rate_limits: object, monthly: Limit, source: string, updated_at: string | null}"},
+              " rate_limits: object, monthly: Limit, source: string, updated_at: string | null, overrides?: {limits: object, expires_at: string | null}}"},
     {"UsageCounters", "{vectors_inserted: integer, vectors_deleted: integer, storage_added: integer, storage_freed: integer, search_count: integer, "
      "collections_created: integer, collections_deleted: integer, api_requests: integer, cpu_us: integer, total_cpu_us: integer, bytes_in: "
      "integer, bytes_out: integer, embedded_texts: integer, embedded_bytes: integer, reranked_texts: integer, reranked_bytes: integer}"},

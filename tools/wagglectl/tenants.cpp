@@ -20,7 +20,16 @@ std::string shown_bytes(json_value value) {
   return value.get_uint64(n) ? format_bytes(n) : "-";
 }
 
+std::string shown_overrides(json_value limits) {
+  if (!limits.is_object()) return "-";
+  std::string text;
+  for (const auto field : limits.as_object())
+    text.append(text.empty() ? "" : " ").append(printable(field.key)).append("=" + shown(json_value(field.value)));
+  return text;
+}
+
 void print_quota(std::ostream& out, json_value quota) {
+  const auto overrides = quota["overrides"];
   const auto rates = quota["rate_limits"];
   print_pairs(out, {{"plan", shown(quota["plan"])},
                     {"collections", shown(quota["collections"]["limit"])},
@@ -32,7 +41,9 @@ void print_quota(std::ostream& out, json_value quota) {
                     {"requests/month", shown(quota["monthly"]["limit"])},
                     {"requests/minute", shown(rates["requests_per_minute"])},
                     {"requests/hour", shown(rates["requests_per_hour"])},
-                    {"requests/day", shown(rates["requests_per_day"])}});
+                    {"requests/day", shown(rates["requests_per_day"])},
+                    {"overrides", shown_overrides(overrides["limits"])},
+                    {"overrides expire", overrides["expires_at"].is_null() ? "never" : shown(overrides["expires_at"])}});
 }
 
 outcome<exit_code> answer(command_context& context, const outcome<json_value>& root, auto print) {
@@ -126,7 +137,9 @@ outcome<exit_code> run_tenant_quota(command_context& context, const tenant_quota
 }
 
 outcome<exit_code> run_tenant_cleanup(command_context& context, const std::string& tenant, bool delete_backups) {
-  const auto stake = "tenant " + printable(tenant) + " and all its data" + (delete_backups ? ", and its backups" : "");
+  const auto stake = "tenant " + printable(tenant) + " and all its data, including its usage by day" + (delete_backups ? ", and its backups" : "");
+  context.io.err << "note: only the usage totals remain; save the days first with `wagglectl --output csv usage --tenant "
+                 << printable(tenant) << " --from DAY`\n";
   if (context.global.dry_run) {
     context.io.out << "would erase " << stake << '\n';
     return exit_code::ok;
@@ -142,6 +155,7 @@ outcome<exit_code> run_tenant_cleanup(command_context& context, const std::strin
                                  {"vectors erased", shown(t["vectors_deleted"])},
                                  {"bytes freed", shown_bytes(t["bytes_freed"])},
                                  {"backups erased", shown(t["backups_deleted"])},
+                                 {"usage by day", "erased"},
                                  {"receipt", shown(t["receipt"])},
                                  {"certificate", shown(t["certificate"])},
                                  {"signature", shown(t["signature"])}});

@@ -175,6 +175,9 @@ void audit_trail::record_later(const audited_request& what) { log_.append(attrib
 
 boost::asio::awaitable<result<void>> audit_trail::record(audited_request what, const write_intent& intent) {
   auto record = attributed_record(what);
+  const auto details = change_details_of(what);
+  if (!details.target.empty()) record.request->target = shortened(without_key(details.target));
+  if (!details.reason.empty()) record.request->reason = details.reason;
   record.intent = intent.journaled().number;
   result<void> recorded;
   if (!intent.covers(what)) {

@@ -74,7 +74,38 @@ json_value parse_short(json_parser& parser, std::string_view text) {
   return root ? *root : json_value();
 }
 
+/// The route has accepted the body, so it holds only known names, numbers and a time.
+std::string limits_named_in(json_value body) {
+  constexpr std::size_t bytes_max = 1024;
+  std::string text;
+  const auto add = [&text](std::string_view name, json_value value) {
+    text.append(text.empty() ? "" : " ").append(name).append("=");
+    text.append(value.is_string() ? std::string(value.as_string()) : value.to_text());
+  };
+  if (const auto limits = body["limits"]; limits.is_object()) {
+    for (const auto [name, value] : limits.as_object()) add(name, json_value(value));
+  } else if (limits.present()) {
+    add("limits", limits);
+  }
+  if (const auto expiry = body["expires_at"]; expiry.present()) add("expires_at", expiry);
+  return text.substr(0, bytes_max);
+}
+
 }  // namespace
+
+change_details change_details_of(const audited_request& what) {
+  const auto* to = what.match.found;
+  if (to == nullptr || what.status >= 400 || to->method == "GET") return {};
+  if (to->path == "/hub/tenant/{id}/quota" || to->path == "/cluster/tenants") {
+    json_parser parser;
+    return {.reason = limits_named_in(parse_short(parser, what.http.body))};
+  }
+  const bool is_key = to->function == "auth.keys.create";
+  if (!is_key && to->function != "auth.users.create") return {};
+  json_parser parser;
+  const auto name = is_key ? parse_short(parser, what.response)["id"] : parse_short(parser, what.http.body)["username"];
+  return {.target = std::string(name.is_string() ? name.as_string() : "")};
+}
 
 operator_action operator_action_of(const audited_request& what) {
   const auto* who = what.who;

@@ -69,8 +69,9 @@ std::vector<std::string> row_of(const std::string& entry) {
   const auto& e = *root;
   const auto actor = e["actor"];
   const bool has_own_name = text_of(e["action"]).find('.') != std::string_view::npos;
+  const char* acting = text_of(e["on_behalf_of"]).empty() ? "-" : text_of(actor["kind"]) == "service" ? "service" : "operator";
   return {audit_cell(e["at"]), audit_cell(e["tenant_id"]), audit_cell(actor["kind"]), audit_cell(actor["id"]), audit_cell(e[has_own_name ? "action" : "function"]),
-          audit_cell(e["target"]), audit_cell(e["status"]), audit_cell(e["client_ip"])};
+          audit_cell(e["target"]), audit_cell(e["status"]), audit_cell(e["client_ip"]), acting, audit_cell(e["reason"])};
 }
 
 }  // namespace
@@ -93,7 +94,7 @@ outcome<exit_code> run_audit_tail(command_context& context, const audit_tail_opt
   }
   std::vector<std::vector<std::string>> rows;
   for (const auto& entry : entries) rows.push_back(row_of(entry));
-  print_table(context.io.out, {"AT", "TENANT", "ACTOR", "ID", "FUNCTION", "TARGET", "STATUS", "FROM"}, rows);
+  print_table(context.io.out, {"AT", "TENANT", "ACTOR", "ID", "FUNCTION", "TARGET", "STATUS", "FROM", "ACTING", "DETAIL"}, rows);
   return exit_code::ok;
 }
 

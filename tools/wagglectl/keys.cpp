@@ -59,7 +59,11 @@ outcome<exit_code> run_keys_create(command_context& context, const key_options& 
   }
   auto api = context.api();
   auto root = api.post("/auth/keys", std::move(body));
-  if (!root) return root.error();
+  if (!root) {
+    auto why = root.error();
+    if (why.node_code == "TENANT_REQUIRED") why.remedy = "add --tenant TENANT for a tenant's key, or --operator for one that acts for every tenant";
+    return why;
+  }
   if (context.json()) {
     context.io.out << root->to_text() << '\n';
     return exit_code::ok;

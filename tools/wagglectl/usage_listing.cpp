@@ -1,6 +1,8 @@
 #include "tools/wagglectl/usage_listing.hpp"
 
+#include <map>
 #include <ostream>
+#include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -13,6 +15,26 @@
 
 namespace waggle::ctl {
 namespace {
+
+using names_by_tenant = std::map<std::string, std::string>;
+
+/// Of `tenant`, or of all if that is empty. A credential that may not read tenants gets its usage without names.
+names_by_tenant read_tenant_names(node_api& api, const std::string& tenant) {
+  names_by_tenant names;
+  const auto add = [&names](json_value one) { names[shown(one["tenant_id"])] = shown(one["name"]); };
+  if (!tenant.empty()) {
+    if (const auto one = api.get("/cluster/tenants/" + encode_segment(tenant))) add(*one);
+    return names;
+  }
+  for (std::string cursor;;) {
+    const auto page = api.get("/cluster/tenants?limit=1000" + cursor);
+    if (!page || !(*page)["tenants"].is_array()) return names;
+    for (const auto item : (*page)["tenants"].as_array()) add(json_value(item));
+    const auto next = text_of((*page)["next_cursor"]);
+    if (next.empty()) return names;
+    cursor = "&cursor=" + std::string(next);
+  }
+}
 
 /// Collects the items of all pages, tenants with their days or reports, so that a failure prints no partial bill.
 class usage_printer {
@@ -27,7 +49,11 @@ class usage_printer {
     for (const auto item : items.as_array()) add_item(json_value(item));
   }
 
-  exit_code finish() {
+  exit_code finish(const names_by_tenant& names) {
+    for (auto& row : rows_) {
+      const auto named = names.find(row.front());
+      row.push_back(named == names.end() ? "-" : named->second);
+    }
     auto& out = context_.io.out;
     if (context_.json()) {
       out << (reports_ ? R"({"reports":[)" : R"({"tenants":[)") << json_ << "]}\n";
@@ -43,9 +69,10 @@ class usage_printer {
       if (!result) return exit_code::failed;
       print_result_csv(out, *result, context_.io.out_is_terminal, true);
     } else if (reports_) {
-      print_table(out, {"TENANT", "PERIOD END", "SENT", "OUTCOME", "VECTORS", "STORAGE", "ERROR"}, rows_);
+      print_table(out, {"TENANT", "PERIOD END", "SENT", "OUTCOME", "VECTORS", "STORAGE", "ERROR", "NAME"}, rows_);
     } else {
-      print_table(out, {"TENANT", "DAY", "REQUESTS", "SEARCHES", "INSERTED", "DELETED", "VECTORS", "STORAGE"}, rows_);
+      print_table(out, {"TENANT", "DAY", "REQUESTS", "SEARCHES", "INSERTED", "DELETED", "VECTORS", "STORAGE", "NAME"},
+                  rows_);
     }
     return complete_ ? exit_code::ok : exit_code::failed;
   }
@@ -141,8 +168,11 @@ outcome<exit_code> run_usage_listing(command_context& context, const usage_selec
     if (!page) return command_failure(exit_code::failed, "The node's answer is not JSON");
     printer.add_page(*page);
     cursor = text_of((*page)["next_cursor"]);
-    if (cursor.empty()) return printer.finish();
+    if (cursor.empty()) break;
   }
+  const bool shows_names =
+      context.global.output == output_form::table && (prefix == "/cluster" || !selection.tenant.empty());
+  return printer.finish(shows_names ? read_tenant_names(api, selection.tenant) : names_by_tenant());
 }
 
 }  // namespace waggle::ctl

@@ -373,7 +373,7 @@ def test_identity_is_recorded(world):
     lines = [json.loads(line) for line in world.node.audit_lines()]
     told = [(r["event"], r["function"], r["actor"]["kind"], r["target"], r["status"]) for r in lines if "function" in r]
     assert told == [("AUTH_SUCCESS", "auth.login", "jwt", "", 200), ("AUTH_FAILURE", "auth.login", "anonymous", "", 401),
-                    ("AUTH_SUCCESS", "auth.keys.create", "jwt", "", 200),
+                    ("AUTH_SUCCESS", "auth.keys.create", "jwt", key["id"], 200),
                     ("AUTH_SUCCESS", "auth.keys.revoke", "jwt", key["id"], 200),
                     ("AUTH_SUCCESS", "delete_collection", "jwt", "docs", 200)]
     everything = json.dumps(lines)

@@ -140,13 +140,44 @@ def test_the_expiry_of_overrides_stays_until_it_is_removed(tenants):
     root, end = tenants.root(), int(time.time()) + 3
     ending, lasting = (f"/hub/tenant/{new_tenant()}/quota" for _ in range(2))
     for route in (ending, lasting):
-        root.ok("PUT", route, {"limits": {"vector_count": 5}, "expires_at": time.strftime("%FT%TZ", time.gmtime(end))})
+        for limits in ({"vector_count": 5}, {"collection_count": 3}):
+            root.ok("PUT", route, {"limits": limits, "expires_at": time.strftime("%FT%TZ", time.gmtime(end))})
         root.ok("PUT", route, {"limits": {"collection_count": 2}})
     root.ok("PUT", lasting, {"expires_at": None})
     time.sleep(max(0, end - time.time()))
     change = {"limits": {"requests_per_minute": 60}}
     assert limits_in(root.ok("PUT", ending, change)) == (100_000, 10, 60)
     assert limits_in(root.ok("PUT", lasting, change)) == (5, 2, 60)
+
+
+def test_an_expiry_reaches_no_limit_by_omission(tenants):
+    root = tenants.root()
+    tenant = root.ok("POST", "/cluster/tenants", {"name": "trial"})["tenant_id"]
+    route, soon, later = f"/hub/tenant/{tenant}/quota", "2200-01-01T00:00:00.000Z", "2201-01-01T00:00:00.000Z"
+
+    def check(overrides, *refused):
+        assert root.ok("PUT", route, overrides)["overrides"] == overrides
+        for body in refused:
+            assert refused_field(root.put(route, body)) == "expires_at", body
+        for path in (f"/cluster/tenants/{tenant}", f"/hub/tenant/{tenant}/stats"):
+            assert root.ok("GET", path)["quota"]["overrides"] == overrides
+        for verb in ("quota", "show"):
+            shown = wagglectl(tenants.node, tenants.token(), "tenant", verb, tenant).stdout
+            assert "vector_count=2" in shown and (overrides["expires_at"] or "never") in shown
+
+    check(
+        {"limits": {"vector_count": 2}, "expires_at": None},
+        {"limits": {"collection_count": 50}, "expires_at": soon},
+        {"expires_at": soon},
+    )
+    check(
+        {"limits": {"vector_count": 2, "collection_count": 50}, "expires_at": later},
+        {"limits": {"vector_count": 9}, "expires_at": None},
+        {"limits": {"vector_count": 9}, "expires_at": soon},
+        {"limits": {"requests_per_day": 9}},
+    )
+    assert root.ok("PUT", route, {"expires_at": soon})["overrides"]["expires_at"] == soon
+    assert "overrides" not in root.ok("PUT", route, {"limits": None})
 
 
 def test_concurrent_overrides_all_stay(tenants):

@@ -70,7 +70,8 @@ def test_cleanup_asks_first(tenants, acme):
     tenant, client = acme
     code, said = run(tenants, "cleanup", tenant)
     assert code == 2 and "--yes" in said and client.ok("GET", "/collections")["total"] == 1
-    assert "would erase" in run(tenants, "cleanup", tenant, "--dry-run")[1]
+    preview = run(tenants, "cleanup", tenant, "--dry-run")[1]
+    assert "would erase" in preview and "usage by day" in preview and "save the days first" in said
     client.ok("POST", "/hub/backups", {"name": "daily"})
     code, told = run(tenants, "cleanup", tenant, "--yes", "--delete-backups")
     assert code == 0 and told["vectors_deleted"] == 3 and told["receipt"].startswith("sha256:") and told["backups_deleted"] == 1

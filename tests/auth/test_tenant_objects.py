@@ -95,6 +95,49 @@ def test_a_backends_requests_are_the_tenants_and_those_of_support_are_not(tenant
     assert [search(support).status, backend.get("/auth/keys").status] == [200, 200]
 
 
+def test_a_backend_creates_no_tenant_by_acting_for_it(tenants):
+    key = operator_key(tenants)
+    operator = tenants.client(key)
+    erased, typo, with_key, with_data = create(operator, "acme"), new_tenant(), new_tenant(), new_tenant()
+    acting = {id: tenants.client(key, **{"x-hivehub-user-id": id}) for id in (erased, typo, with_key, with_data)}
+    put(acting[erased], "a")
+    acting[erased].ok("POST", "/hub/backups", {"name": "last"})
+    erase(operator, erased)
+    for tenant in (erased, typo):
+        for answer in (
+            put(acting[tenant], "a"),
+            acting[tenant].get("/collections"),
+            acting[tenant].post("/auth/keys", {"name": "n"}),
+            acting[tenant].post("/cypher", {"query": "CREATE ()"}),
+            operator.post(f"/collections?user_id={tenant}", {"name": "docs", "dimension": 2}),
+            operator.post("/hub/backups", {"name": "b", "user_id": tenant}),
+        ):
+            assert (answer.status, answer.code) == (404, "TENANT_NOT_FOUND"), answer
+    assert [len(acting[tenant].ok("GET", "/hub/backups")["backups"]) for tenant in (erased, typo)] == [1, 0]
+    assert acting[erased].ok("GET", "/hub/usage/statistics")["stats"]["vectors_inserted"] == 1
+    assert acting[typo].get("/hub/usage/statistics").code == "TENANT_NOT_FOUND"
+    tenants.node.restart()
+    assert typo not in names(tenants.client(key))
+
+    tenants.key(tenant_id=with_key)
+    put(tenants.root(**{"x-hivehub-user-id": with_data}), "a")
+    create(tenants.client(key), "acme", tenant_id=erased)
+    for tenant in (erased, with_key, with_data):
+        assert put(tenants.client(key, **{"x-hivehub-user-id": tenant}), "b").status == 200
+
+
+def test_a_single_tenant_node_refuses_to_act_for_a_tenant(world, make_node):
+    header, without_keys = {"x-hivehub-user-id": new_tenant()}, make_node()
+    without_keys.start()
+    for client in (world.root(**header), without_keys.client(headers=header)):
+        for answer in (
+            put(client, "a"),
+            client.get("/qdrant/collections"),
+            client.post("/cypher", {"query": "RETURN 1"}),
+        ):
+            assert answer.status == 400 and "single-tenant" in answer.text, answer
+
+
 def test_tenants_keys_outlive_the_operators_key_that_issued_them(tenants):
     issuer = tenants.key(operator=True, permissions=["ADMIN"])
     backend = tenants.client(issuer["api_key"])
@@ -293,3 +336,24 @@ def test_commands_act_for_a_tenant(ctl, tmp_path):
     ctl("collections", "create", "docs", "--tenant", new_tenant(), code=5)
     ctl("keys", "list", "--tenant", "", code=2)
     assert len(ctl("tenant", "list")["tenants"]) == 2
+
+
+def test_commands_say_what_was_done_to_whom(tenants, ctl):
+    def table(*words):
+        return wagglectl(tenants.node, tenants.token(), *words).stdout.splitlines()
+
+    acme = ctl("tenant", "create", "acme", "--vector-count", "010")["tenant_id"]
+    quota = ctl("tenant", "quota", "acme", "--storage-bytes", "1MiB")
+    assert quota["overrides"]["limits"] == {"vector_count": 10, "storage_bytes": 1 << 20}
+    assert "--operator" in ctl("keys", "create", "backend", "--permission", "ADMIN", code=1)
+    key = ctl("keys", "create", "app", "--tenant", "acme", "--permission", "READ_WRITE")
+    tenants.user("annie", tenant_id=acme)
+    put(tenants.client(key["api_key"]), "a")
+
+    rows = {line.split()[4]: line.split() for line in table("audit", "tail", "--tenant", "acme", "--limit", "99")[1:]}
+    assert rows["tenant.create"][-2:] == ["operator", "vector_count=10"]
+    assert rows["tenant.limits"][-2:] == ["operator", "storage_bytes=1048576"]
+    assert (rows["auth.keys.create"][5], rows["auth.users.create"][5]) == (key["id"], "annie")
+    assert [row[-2] for row in rows.values() if row[3] == key["id"]] == ["-"]
+    for words in ((), ("--tenant", "acme")):
+        assert {line.split()[-1] for line in table("usage", *words)[1:]} == {"acme"}

@@ -34,6 +34,9 @@ def test_every_node_knows_a_new_tenant_at_once(make_local, replicas):
         tenant = clients[n % 3].ok("POST", TENANTS, {"name": f"t{n}"})["tenant_id"]
         for client in clients:
             assert names(client)[tenant] == client.ok("GET", f"/hub/tenant/{tenant}/stats")["name"] == f"t{n}"
+            assert client.get(f"/collections?user_id={tenant}").status == 200
+    for client in clients:
+        assert client.get("/collections?user_id=99999999-9999-4999-8999-999999999999").code == "TENANT_NOT_FOUND"
 
 
 def test_a_tenant_is_active_wherever_it_is_led(make_local):

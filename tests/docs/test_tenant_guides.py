@@ -66,7 +66,7 @@ def test_quotas(shell):
     shell.run('curl -s -X PUT localhost:15002/hub/tenant/$TENANT/quota -H "X-API-Key: $WAGGLE_TOKEN" -d @limits.json')
     assert call(shell, "/hub/usage/quota", ACME_KEY)["quota"]["graph"]["nodes"]["limit"] == 10_000
 
-    shell.run("wagglectl tenant quota $TENANT --vector-count 1")
+    shell.run("wagglectl tenant quota $TENANT --vector-count 1 --expires-at 2200-01-31T12:00:00Z")
     assert refusal(shell, "/collections/docs/points", ACME_KEY, {"points": [{"vector": [1, 1]}]}) == "QUOTA_EXCEEDED"
     shell.run(block("runbooks", "tenant show"))
     write(shell, "docs", "b", key=ACME_KEY)

@@ -36,9 +36,8 @@ ADDS = names("""add-groups, backup consolidate, backup create, backup drill, bac
     tenant create, tenant export, token create""")
 KEEPS_THE_DATA = names("""backup job, backup schedule, cluster backup cancel, compact, drain, failover, keys rotate,
     move, rebalance, resync, scrub, tenancy convert, tenancy encrypt, tenancy rotate-key, tenant hibernate,
-    tenant ip-lists, tenant offload, tenant onload, tenant project, tenant quota, tenant reconcile,
-    tenant rename, tenant resume, tenant suspend,
-    tenant wake, upgrade hold, upgrade release""")
+    tenant ip-lists, tenant offload, tenant onload, tenant project, tenant quota, tenant rename, tenant resume,
+    tenant suspend, tenant wake, upgrade hold, upgrade release""")
 WRITES_WHAT_ITS_INPUT_SAYS = names("cypher, graph import, import, mcp, upsert")
 HARMLESS = READS | ADDS | KEEPS_THE_DATA | WRITES_WHAT_ITS_INPUT_SAYS
 
@@ -59,6 +58,7 @@ ASKS = {
     "remove": "2",
     "tenant cleanup": ID,
     "tenant clone": f"{ID} --to {OTHER} --overwrite",
+    "tenant reconcile": ID,
     "tenant transfer": f"{ID} --to {OTHER}",
     "upgrade finalize": "",
 }

@@ -119,6 +119,15 @@ def test_keys_are_made_expire_rotate_and_are_revoked(hub):
     assert hub.try_control("POST", f"/keys/{ADMIN_KEY}/rotate").status == 409
 
 
+def test_a_change_is_made_or_refused(hub):
+    hub.control("PATCH", f"/users/{ACME}", {"limits": {"vector_count": 3}})
+    assert hub.control("GET", f"/quotas/{ACME}")["limits"]["vector_count"] == 3
+    for method, path in (("PATCH", f"/users/{ACME}"), ("POST", "/users"), ("POST", f"/quotas/{ACME}")):
+        refused = hub.try_control(method, path, {"project": []})
+        assert refused.status == 400 and "no member project" in refused.text
+    assert hub.try_control("PATCH", f"/users/{ACME}", {"projects": "one"}).status == 400
+
+
 def test_users_are_made_suspended_resumed_and_deleted(hub):
     user = hub.control("POST", "/users", {"name": "Cedar", "plan": "team", "ip_lists": {"allowlist": ["10.0.0.0/8"]}})
     key = hub.control("POST", "/keys", {"user_id": user["id"]})["key"]

@@ -42,6 +42,10 @@ outcome<exit_code> tenant_billing_commands::run(command_context& context) const 
     context.io.out << "would send " << wanted.method << ' ' << wanted.target << ' ' << printable(wanted.body) << '\n';
     return exit_code::ok;
   }
+  if (reconcile_->parsed()) {
+    const auto stake = "Overwrite the totals of tenant " + printable(tenant_) + " at HiveHub, even other databases'";
+    if (auto agreed = confirm(context.io, stake, context.global.yes); !agreed) return agreed.error();
+  }
   auto api = context.api();
   const auto root = api.call(wanted);
   if (!root) return root.error();

@@ -3,13 +3,15 @@ project('waggle', 'cpp', 'c',
   meson_version: '>=1.0.0',
   license: 'Apache-2.0',
   default_options: [
-    'cpp_std=c++20', 'debug=false', 'optimization=2', 'warning_level=2',
+    'debug=false', 'optimization=2', 'warning_level=2',
     'b_ndebug=false', 'b_pch=true', 'b_staticpic=false', 'b_pie=true', 'default_library=static',
   ])
 
 # The index of the house. Directions: base <- storage, cluster <- actors <- net <- tools (checked by tests/tidy).
 root_inc = include_directories('.')
 cpp = meson.get_compiler('cpp')
+# Debian 12's Meson has no cpp_std for this standard.
+add_global_arguments('-std=c++23', language: 'cpp')
 add_project_arguments(cpp.get_supported_arguments(
   '-Wno-unused-parameter', '-Wno-missing-field-initializers', '-Wnon-virtual-dtor', '-fno-omit-frame-pointer'),
   language: 'cpp')
@@ -31,12 +33,14 @@ endif
 if cpp.get_id() == 'gcc'
   # False positives of GCC 12, in std::string (GCC bug 105329) and in Asio's coroutine frames (GCC bug 104475).
   add_global_arguments('-Wno-restrict', '-Wno-mismatched-new-delete', language: 'cpp')
+  # This one reports every function that returns a reference and is given a temporary, such as a key to look up.
+  add_global_arguments(cpp.get_supported_arguments('-Wno-dangling-reference'), language: 'cpp')
   # In a unity file GCC takes every source file for a header.
   add_global_arguments('-Wno-subobject-linkage', language: 'cpp')
   # The compiler collects garbage only above 1 GiB, which saves a tenth of its time on a unity file.
   add_global_arguments('--param=ggc-min-heapsize=1048576', language: 'cpp')
   # Warnings are errors in the configuration that is tested; another compiler's new warning must not stop a user.
-  tested = cpp.version().startswith('12.') and host_machine.cpu_family() == 'x86_64'
+  tested = cpp.version().startswith('16.') and host_machine.cpu_family() == 'x86_64'
   if tested and get_option('optimization') == '2' and get_option('b_sanitize') == 'none'
     add_global_arguments('-Werror', language: 'cpp')
   endif
@@ -45,7 +49,8 @@ use_pch = cpp.get_id() == 'gcc' and get_option('b_pch')
 if use_pch
   add_project_arguments('-fpch-deps', language: 'cpp')
   # Later releases of GCC turn these on at -O2, and refuse a precompiled header to `cold_code` if it lacks them.
-  add_project_arguments(cpp.get_supported_arguments('-munroll-only-small-loops', '-mearly-ra=all'), language: 'cpp')
+  add_project_arguments(cpp.get_supported_arguments('-munroll-only-small-loops', '-mvzeroupper', '-mearly-ra=all'),
+    language: 'cpp')
 endif
 # For code that no search and no write waits for: a quarter less compile time.
 cold_code = get_option('optimization') in ['2', '3'] ? ['optimization=1'] : []

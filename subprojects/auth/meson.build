@@ -1,4 +1,4 @@
-project('auth', 'cpp', license: 'Apache-2.0', default_options: ['cpp_std=c++20'])
+project('auth', 'cpp', license: 'Apache-2.0')
 deps = [subproject('base').get_variable('base_dep')]
 unity = [find_program('waggle-unity'), '@OUTPUT@', '@INPUT@']
 auth_lib = static_library('waggle_auth',

@@ -1,4 +1,4 @@
-project('base', 'cpp', license: 'Apache-2.0', default_options: ['cpp_std=c++20'])
+project('base', 'cpp', license: 'Apache-2.0')
 cpp = meson.get_compiler('cpp')
 simdjson_dep = dependency('simdjson')
 cryptopp_dep = dependency('libcrypto++')

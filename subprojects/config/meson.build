@@ -1,4 +1,4 @@
-project('config', 'cpp', license: 'Apache-2.0', default_options: ['cpp_std=c++20'])
+project('config', 'cpp', license: 'Apache-2.0')
 deps = [subproject('base').get_variable('base_dep'), subproject('auth').get_variable('auth_dep'),
   dependency('yaml-cpp')]
 unity = [find_program('waggle-unity'), '@OUTPUT@', '@INPUT@']

@@ -1,4 +1,4 @@
-project('graph_query', 'cpp', license: 'Apache-2.0', default_options: ['cpp_std=c++20'])
+project('graph_query', 'cpp', license: 'Apache-2.0')
 meson.get_compiler('cpp').has_header('tao/pegtl.hpp', required: true)
 deps = [subproject('base').get_variable('base_dep'), dependency('icu-uc'), dependency('icu-i18n'),
   dependency('libpcre2-8')]

@@ -1,4 +1,4 @@
-project('graphql', 'cpp', license: 'Apache-2.0', default_options: ['cpp_std=c++20'])
+project('graphql', 'cpp', license: 'Apache-2.0')
 meson.get_compiler('cpp').has_header('tao/pegtl.hpp', required: true)
 deps = [subproject('base').get_variable('base_dep')]
 unity = [find_program('waggle-unity'), '@OUTPUT@', '@INPUT@']

@@ -1,4 +1,4 @@
-project('metrics', 'cpp', license: 'Apache-2.0', default_options: ['cpp_std=c++20'])
+project('metrics', 'cpp', license: 'Apache-2.0')
 deps = [subproject('base').get_variable('base_dep'), dependency('prometheus-cpp-core'), dependency('threads')]
 unity = [find_program('waggle-unity'), '@OUTPUT@', '@INPUT@']
 metrics_lib = static_library('waggle_metrics',

@@ -8,7 +8,7 @@ import pytest
 from lint_project import REPOSITORY
 from tools.lint import toolchains
 
-GO = {"sdk/go.mod": "module sdk\n\ngo 1.19\n", "sdk/a.go": "package sdk\n\nfunc same(n int) int { return n }\n"}
+GO = {"sdk/go.mod": "module sdk\n\ngo 1.27\n", "sdk/a.go": "package sdk\n\nfunc same(n int) int { return n }\n"}
 RUST = {
     "sdk/Cargo.toml": '[package]\nname = "sdk"\nversion = "0.1.0"\nedition = "2024"\n',
     "sdk/Cargo.lock": 'version = 4\n\n[[package]]\nname = "sdk"\nversion = "0.1.0"\n',
@@ -78,3 +78,14 @@ def test_a_missing_dotnet_is_shown_and_fails_in_ci(project, tmp_path_factory):
     assert "SKIPPED dotnet-build sdk" in project.output
     project.environment["CI"] = "true"
     assert project.failures() == ["dotnet-format (not run)", "dotnet-build (not run)"]
+
+
+def test_an_old_go_fails_with_the_version_that_is_needed(project, tmp_path_factory):
+    write(project, GO)
+    old = tmp_path_factory.mktemp("bin") / "go"
+    old.write_text("#!/bin/sh\necho go version go1.9.7 linux/amd64\n")
+    old.chmod(0o755)
+    project.environment["PATH"] = f"{old.parent}{os.pathsep}{os.environ['PATH']}"
+    project.environment |= {"NO_SETUP": "1", "CI": ""}
+    assert project.failures() == ["gofmt (not run)", "go-vet (not run)"]
+    assert "go 1.27 is not on PATH" in project.output

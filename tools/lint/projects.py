@@ -29,8 +29,7 @@ GO = (Language.GO, "go.mod", toolchains.go)
 RUST = (Language.RUST, "Cargo.toml", toolchains.rust)
 CSHARP = (Language.CSHARP, "*.slnx", toolchains.dotnet)
 PROJECT_LINTERS = (
-    # An older gofmt succeeds even if it prints a difference.
-    ProjectLinter("gofmt", *GO, 'diff=$(gofmt -d . 2>&1); echo "$diff"; test -z "$diff"', "gofmt -w ."),
+    ProjectLinter("gofmt", *GO, "gofmt -d .", "gofmt -w ."),
     ProjectLinter("go-vet", *GO, "go vet ./..."),
     ProjectLinter("rustfmt", *RUST, "cargo fmt --check", "cargo fmt"),
     ProjectLinter("clippy", *RUST, 'cargo clippy -q --locked --all-targets --target-dir "$WORK" -- -D warnings'),
@@ -47,7 +46,7 @@ def lint_projects(linter: ProjectLinter, paths: Sequence[str], fix: bool) -> Ite
         try:
             toolchain = linter.toolchain()
         except NoInstallerError as error:
-            if os.environ.get("CI"):
+            if os.environ.get("CI") or linter.language is not Language.CSHARP:
                 raise
             print(f"SKIPPED {linter.name} {root}: {error}")
             continue

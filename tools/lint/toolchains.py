@@ -1,4 +1,4 @@
-"""Finds Go, Rust and .NET for the linters and the tests of the SDKs. Installs .NET, which Debian does not have."""
+"""Finds the toolchains of linters, tests and benchmarks: on PATH if they are new enough, else from conda-forge."""
 
 import fcntl
 import functools
@@ -6,14 +6,14 @@ import os
 import re
 import shutil
 import subprocess
-from collections.abc import Iterator, Mapping
+import sys
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
 from .process import LintError, failure_of, run
 
-DOTNET_PACKAGE = "dotnet-sdk=10.0.401"
 DOWNLOAD_ATTEMPTS = 3
 # No telemetry, no look for updates, no development certificate, and no build server that outlives its command.
 DOTNET_ENVIRONMENT = {
@@ -35,8 +35,9 @@ class NoInstallerError(LintError):
 
 @dataclass(frozen=True)
 class Toolchain:
-    """Its programs are first on the PATH of `environment`."""
+    """`program` is the path of its main program. The PATH of `environment` leads to all of them."""
 
+    program: str
     version: str
     environment: Mapping[str, str]
 
@@ -58,59 +59,19 @@ def locked(name: str) -> Iterator[Path]:
         yield directory
 
 
-def _probe(
-    program: str | Path, query: str, pattern: str, oldest: int, environment: Mapping[str, str]
-) -> Toolchain | None:
-    """The toolchain around `program`, if the number that `pattern` finds in the output of `query` is high enough."""
-    found = shutil.which(program)
-    if found is None:
-        return None
-    environment = {**environment, "PATH": f"{os.path.dirname(found)}:{os.environ['PATH']}"}
-    done = run("sh", "-c", query, env=environment)
-    number = re.search(pattern, done.stdout)
-    usable = done.returncode == 0 and number is not None and int(number[1]) >= oldest
-    return Toolchain(done.stdout, environment) if usable else None
-
-
-@functools.cache
-def go() -> Toolchain:
-    environment = {"GOTOOLCHAIN": "local", "GOWORK": "off"}
-    for program in ("go", "/usr/bin/go"):
-        if toolchain := _probe(program, "go version", r"go1\.(\d+)", 19, environment):
-            return toolchain
-    raise LintError("Go 1.19 or later is not installed; install Debian's golang-go")
-
-
-@functools.cache
-def rust() -> Toolchain:
-    environment = {"CARGO_NET_RETRY": "10", "CARGO_INCREMENTAL": "0", "CARGO_PROFILE_DEV_DEBUG": "false"}
-    for program in ("cargo", "/usr/bin/cargo"):
-        query = "cargo clippy --version && cargo fmt --version"
-        if toolchain := _probe(program, query, r"clippy 0\.1\.(\d+)", 88, environment):
-            return toolchain
-    raise LintError("Rust 1.88 or later is not installed; install Debian's cargo-web, rust-web-clippy and rustfmt-web")
-
-
-@functools.cache
-def dotnet() -> Toolchain:
-    def probe(program: str | Path) -> Toolchain | None:
-        # A later SDK would have to download the reference assemblies of .NET 10.
-        return _probe(program, "dotnet --version", r"^(10)\.", 10, DOTNET_ENVIRONMENT)
-
-    if toolchain := probe("dotnet"):
-        return toolchain
-    with locked(DOTNET_PACKAGE.replace("=", "-")) as prefix:
+def conda_prefix(package: str) -> Path:
+    """The folder of the cache that has this package of conda-forge, such as "go=1.27". The first call installs it."""
+    with locked(package.replace("=", "-")) as prefix:
         if not (prefix / "whole").exists():
-            _install_from_conda_forge(DOTNET_PACKAGE, prefix)
-    if toolchain := probe(prefix / "lib" / "dotnet" / "dotnet"):
-        return toolchain
-    raise LintError(f"the .NET SDK in {prefix} does not run; delete that folder")
+            _install(package, prefix)
+    return prefix
 
 
-def _install_from_conda_forge(package: str, prefix: Path) -> None:
+def _install(package: str, prefix: Path) -> None:
+    missing = f"{package.replace('=', ' ')} is not on PATH"
     if os.environ.get("NO_SETUP") == "1" or not shutil.which("micromamba"):
-        raise NoInstallerError("the .NET 10 SDK is not on PATH; install it, or install micromamba and unset NO_SETUP")
-    print(f"installing {package} into {prefix}", flush=True)
+        raise NoInstallerError(f"{missing}; install it, or install micromamba and unset NO_SETUP")
+    print(f"installing {package} into {prefix}", file=sys.stderr, flush=True)
     create = ["micromamba", "create", "--yes", "--quiet", "--override-channels", "--channel=conda-forge"]
     for _ in range(DOWNLOAD_ATTEMPTS):
         shutil.rmtree(prefix, ignore_errors=True)
@@ -118,4 +79,79 @@ def _install_from_conda_forge(package: str, prefix: Path) -> None:
         if not failure:
             (prefix / "whole").touch()
             return
-    raise LintError(f"{package} could not be installed: {failure}")
+    raise LintError(f"{missing}, and could not be installed from conda-forge: {failure}")
+
+
+def _find(
+    package: str, program: str, query: str, is_usable: Callable[[str], bool], environment: Mapping[str, str]
+) -> Toolchain:
+    """The toolchain on PATH if the output of `query` shows it to be usable, else `package` of conda-forge.
+
+    `program` is the path of its main program in that package.
+    """
+
+    def probe(path: str) -> Toolchain | None:
+        found = shutil.which(Path(program).name, path=path)
+        if found is None:
+            return None
+        with_path = {**environment, "PATH": path}
+        done = run("sh", "-c", query, env=with_path)
+        return Toolchain(found, done.stdout, with_path) if done.returncode == 0 and is_usable(done.stdout) else None
+
+    path = environment.get("PATH", os.environ["PATH"])
+    if toolchain := probe(path):
+        return toolchain
+    prefix = conda_prefix(package)
+    if toolchain := probe(f"{(prefix / program).parent}{os.pathsep}{path}"):
+        return toolchain
+    raise LintError(f"{package} in {prefix} does not run; delete that folder")
+
+
+def _at_least(*oldest: int) -> Callable[[str], bool]:
+    """Judges the first version number in a text."""
+
+    def is_usable(text: str) -> bool:
+        number = re.search(r"\d+(\.\d+)*", text)
+        return number is not None and tuple(map(int, number[0].split("."))) >= oldest
+
+    return is_usable
+
+
+@functools.cache
+def go() -> Toolchain:
+    # With cgo, conda-forge's Go would call a C compiler of its own.
+    environment = {"GOTOOLCHAIN": "local", "GOWORK": "off", "CGO_ENABLED": "0"}
+    return _find("go=1.27", "bin/go", "go version", _at_least(1, 27), environment)
+
+
+@functools.cache
+def rust() -> Toolchain:
+    environment = {"CARGO_NET_RETRY": "10", "CARGO_INCREMENTAL": "0", "CARGO_PROFILE_DEV_DEBUG": "false"}
+    query = "rustc --version && cargo clippy --version && cargo fmt --version"
+    return _find("rust=1.100", "bin/cargo", query, _at_least(1, 100), environment)
+
+
+@functools.cache
+def node_js() -> Toolchain:
+    return _find("nodejs=26", "bin/node", "node --version && npm --version", _at_least(26), {})
+
+
+@functools.cache
+def java() -> Toolchain:
+    return _find("openjdk=25", "bin/java", "java --version", _at_least(25), {})
+
+
+@functools.cache
+def maven() -> Toolchain:
+    # Without JAVA_HOME, Maven takes the Java on PATH.
+    environment = {**java().environment, "JAVA_HOME": ""}
+    return _find("maven=3.10", "bin/mvn", "mvn --batch-mode --version", _at_least(3, 10), environment)
+
+
+@functools.cache
+def dotnet() -> Toolchain:
+    def is_usable(version: str) -> bool:
+        # A later SDK would have to download the reference assemblies of .NET 10.
+        return version.startswith("10.")
+
+    return _find("dotnet-sdk=10.0.401", "lib/dotnet/dotnet", "dotnet --version", is_usable, DOTNET_ENVIRONMENT)

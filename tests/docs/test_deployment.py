@@ -27,6 +27,8 @@ class Site:
         self.share = self.operator.root / "mnt"
         self.share.mkdir()
         self.operator.run(block("deployment", "mkdir -m 700 secrets"))
+        # Python verifies this strictly since 3.13.
+        self.operator.run("openssl verify -x509_strict -CAfile ca.crt secrets/tls.crt")
         if hub:
             self.operator.run(f"echo {SERVICE_KEY} >secrets/hub-key; echo {INBOUND_SECRET} >secrets/hub-inbound")
 

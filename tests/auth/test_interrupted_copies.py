@@ -55,7 +55,7 @@ def assert_whole(client, name, count):
 def test_the_migration_of_an_earlier_build_comes_to_its_end(make_world, step, phase):
     world = make_world(**MULTI_TENANT)
     with tarfile.open(ARCHIVE) as archive:
-        archive.extractall(world.node.directory)
+        archive.extractall(world.node.directory, filter="tar")
     plan = (world.node.directory / "plan").read_text()
     operator, acme = world.start().root(), acting_for(world, ACME)
     eventually(lambda: operator.ok("GET", f"/hub/migration/{plan}")["phase"] == "executed")

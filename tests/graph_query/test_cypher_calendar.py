@@ -6,6 +6,9 @@ import zoneinfo
 
 import pytest
 
+# The node reads these rules. A Python that is not Debian's may bring those of another release.
+zoneinfo.reset_tzpath(["/usr/share/zoneinfo"])
+
 
 def test_dates_have_pythons_components(graph):
     rng = random.Random(1)

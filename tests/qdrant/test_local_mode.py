@@ -106,7 +106,7 @@ def compare(node, seed, distance):
     assert all(hits.values()), hits
 
 
-@pytest.mark.parametrize("seed, distance", enumerate(["Cosine", "Dot", "Euclid"]))
+@pytest.mark.parametrize("seed, distance", list(enumerate(["Cosine", "Dot", "Euclid"])))
 def test_answers_agree(module_node, seed, distance):
     compare(module_node, seed, distance)
 

@@ -21,7 +21,7 @@ NEAR = {"docs": 8, "wide": 16}
 
 def unpack(node):
     with tarfile.open(FIXTURES / "data-4299cda.tar.gz") as archive:
-        archive.extractall(node.directory)
+        archive.extractall(node.directory, filter="tar")
     assert node.data_dir.is_dir()
     return node
 

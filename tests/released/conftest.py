@@ -24,7 +24,7 @@ ARCHIVES = [
 def unpacked(request, tmp_path):
     """A deployment on a copy of a fixture, not started yet."""
     with tarfile.open(FIXTURES / f"{request.param}.tar.xz") as archive:
-        archive.extractall(tmp_path)
+        archive.extractall(tmp_path, filter="tar")
     deployment = Deployment(tmp_path, json.loads((tmp_path / "manifest.json").read_text()))
     yield deployment
     print(deployment.node.log_tail())

@@ -102,7 +102,7 @@ def populate(deployment, quantization):
 def add_graph_lists(directory, waggled):
     """Only release 0.3.0 does this: on data of 0.2.0, it stores embeddings as lists until the upgrade is finalized."""
     with tarfile.open(FIXTURES / "595121a/tenant-databases.tar.xz") as archive:
-        archive.extractall(directory)
+        archive.extractall(directory, filter="tar")
     deployment = Deployment(directory, json.loads((directory / "manifest.json").read_text()))
     deployment.manifest["waggled_sha256"] = hashlib.sha256(waggled.read_bytes()).hexdigest()
     deployment.node.program = waggled

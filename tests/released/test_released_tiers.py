@@ -17,7 +17,7 @@ from tiered_sample import TieredDeployment
 def tiered(request, tmp_path_factory):
     directory = tmp_path_factory.mktemp(request.param)
     with tarfile.open(FIXTURES / f"2975cec/{request.param}.tar.xz") as archive:
-        archive.extractall(directory)
+        archive.extractall(directory, filter="tar")
     with TieredDeployment(directory, json.loads((directory / "manifest.json").read_text())) as deployment:
         yield deployment
 

@@ -28,7 +28,7 @@ install_subdir('config', strip_directory: true, install_dir: doc_dir / 'examples
 install_subdir('monitoring', install_dir: share_dir / 'waggle')
 
 # The programs print their own man pages and completions, so that neither can drift from the command line.
-man_from_help = [find_program('python3'), files('man/from_help.py')]
+man_from_help = [find_program('/usr/bin/python3', 'python3'), files('man/from_help.py')]
 zsh_autoload = find_program('zsh_autoload.sh')
 installables = []
 foreach name, completion : {'waggled': [waggled_exe, '--completion'], 'wagglectl': [wagglectl_exe, 'completion']}

@@ -1,7 +1,6 @@
-#!/usr/bin/python3
-"""Prints the Helm chart's objects for its default values. Needs PyYAML, and helm on PATH.
+"""Prints the Helm chart's objects for its default values. Needs helm on PATH.
 
-Usage: deploy/kubernetes/generate.py >deploy/kubernetes/waggle.yaml
+Usage: build/venv/bin/python deploy/kubernetes/generate.py >deploy/kubernetes/waggle.yaml
 """
 
 import hashlib

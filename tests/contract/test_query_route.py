@@ -200,7 +200,7 @@ def test_diversity_is_maximal_marginal_relevance(client, mode):
     low, high, picked = min(scores.values()), max(scores.values()), list(scores)[:1]
 
     def gain(key):
-        cosines = (sum(map(float.__mul__, POINTS[key]["vector"], POINTS[one]["vector"])) for one in picked)
+        cosines = (math.sumprod(POINTS[key]["vector"], POINTS[one]["vector"]) for one in picked)
         return 0.2 * (scores[key] - low) / (high - low) - 0.8 * max(0, *cosines)
 
     while len(picked) < 8:

@@ -159,7 +159,7 @@ def test_damage(template, make_node, shape, kind, fault, state):
         if alone:
             salvage(world, damaged)
         work_on(world, node)
-    except (NodeFailed, UnavailableError):
+    except NodeFailed, UnavailableError:
         if not alone or kind not in SHARED_STORE | TENANT_STORE:
             raise
         check_store_is_reported(world, node, paths[0], kind)

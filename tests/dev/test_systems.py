@@ -72,4 +72,4 @@ def test_lint_installs_the_libraries_that_it_reads(tmp_path):
     script = shutil.copy(REPOSITORY / "waggle", tmp_path)  # a copy keeps its log out of the checkout
     (tmp_path / "tools").symlink_to(REPOSITORY / "tools")
     done = subprocess.run([script, "lint"], env=environment, capture_output=True, text=True, check=False)
-    assert {"clang-tidy-22", "python3-numpy", "doctest-dev"} <= set(done.stdout.split())
+    assert {"clang-tidy-22", "gcovr", "doctest-dev"} <= set(done.stdout.split())

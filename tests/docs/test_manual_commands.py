@@ -43,7 +43,7 @@ def abridges(shown, actual):
     if isinstance(shown, dict):
         return isinstance(actual, dict) and all(key in actual and abridges(shown[key], actual[key]) for key in shown)
     if isinstance(shown, list):
-        return isinstance(actual, list) and len(shown) == len(actual) and all(map(abridges, shown, actual))
+        return isinstance(actual, list) and len(shown) == len(actual) and all(map(abridges, shown, actual, strict=True))
     return actual == (pytest.approx(shown, abs=0.001) if isinstance(shown, float) else shown)
 
 

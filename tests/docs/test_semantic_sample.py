@@ -49,7 +49,7 @@ def has_ended(pid):
     try:
         with open(f"/proc/{pid}/cmdline", "rb") as file:
             return not file.read()
-    except (FileNotFoundError, ProcessLookupError):
+    except FileNotFoundError, ProcessLookupError:
         return True
 
 

@@ -42,7 +42,7 @@ def on_disk(node, marks):
     for path in node.directory.rglob("*"):
         try:
             data = path.read_bytes()
-        except (FileNotFoundError, IsADirectoryError):
+        except FileNotFoundError, IsADirectoryError:
             continue
         found |= {what for what, mark in marks.items() if mark.encode() in data}
     return found

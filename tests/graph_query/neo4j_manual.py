@@ -1,4 +1,3 @@
-#!/usr/bin/python3
 """Runs the statements of Neo4j 5's Cypher manual on Neo4j and on a node, and compares the answers.
 
 The folder is `modules/ROOT/pages` of neo4j/docs-cypher, branch 5.x. It is not part of this repository.

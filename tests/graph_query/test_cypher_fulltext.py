@@ -66,7 +66,7 @@ def random_query(draw, documents, depth):
         found = [(sign, part.get(i)) for sign, part in zip(signs, parts, strict=True)]
         if all((score is None) == (sign == "-") for sign, score in found if sign) and any(s for _, s in found):
             scores[i] = 2 * sum(score or 0 for _, score in found)
-    return "(" + " ".join(map(str.__add__, signs, texts)) + ")^2", scores
+    return "(" + " ".join(map(str.__add__, signs, texts, strict=True)) + ")^2", scores
 
 
 def test_an_index_of_release_0_2_keeps_its_scores_while_the_graph_changes(graph):

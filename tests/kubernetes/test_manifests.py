@@ -17,7 +17,8 @@ OBJECTS = {found["kind"]: found for found in yaml.safe_load_all(MANIFEST.read_te
 
 def test_the_manifests_were_generated_from_this_chart():
     header = runpy.run_path(str(MANIFEST.with_name("generate.py")))["header"]()
-    assert MANIFEST.read_text().startswith(header), "run deploy/kubernetes/generate.py >deploy/kubernetes/waggle.yaml"
+    remedy = "run build/venv/bin/python deploy/kubernetes/generate.py >deploy/kubernetes/waggle.yaml"
+    assert MANIFEST.read_text().startswith(header), remedy
     assert "Secret" not in OBJECTS
 
 

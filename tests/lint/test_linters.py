@@ -49,3 +49,12 @@ def test_a_linter_that_cannot_run_fails(project):
     assert project.failures("--build-dir", "absent") == ["clang-tidy (not run)"]
     project.write(".clang-tidy", "Checks: bugprone-misspelt\n")
     assert project.failures() == ["clang-tidy (not run)"]
+
+
+def test_a_file_for_debians_python_is_checked_against_that_version(project):
+    for path in ("tools/lint/process.py", "tools/lint/newer.py"):
+        project.write(path, "from itertools import batched\n\nprint(batched)\n")
+    project.write("tools/sample/syntax.py", "type Count = int\n")
+    failed = project.failures()
+    assert {"mypy tools/lint/process.py", "ruff-check tools/sample/syntax.py"} <= set(failed)
+    assert not [line for line in failed if "newer" in line]

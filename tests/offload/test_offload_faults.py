@@ -136,7 +136,7 @@ def round_trip(crashes):
         tenant.move("onload")
         Cluster.wait_until(lambda: not world.bucket.objects() or not crashes.node.running)
         tenant.tier()
-    except (Disconnected, StopIteration):
+    except Disconnected, StopIteration:
         return False
     finally:
         world.bucket.before = world.bucket.after = lambda *_: None

@@ -30,7 +30,7 @@ class ExtractorService:
     def client(self, key: str = KEY) -> Client:
         return Client(self.port, headers={"Authorization": f"Bearer {key}"})
 
-    def __enter__(self) -> "ExtractorService":
+    def __enter__(self) -> ExtractorService:
         return self
 
     def __exit__(self, *_: object) -> None:

@@ -90,7 +90,7 @@ class Run:
                         connection.request("POST" if body else "GET", path, body, headers)
                     response = connection.getresponse()
                     answer = json.loads(response.read())
-            except (OSError, http.client.HTTPException):
+            except OSError, http.client.HTTPException:
                 self.outcomes.append("disconnected")
             else:
                 if response.status in (200, 201):

@@ -79,7 +79,7 @@ class Tenant:
             response = connection.getresponse()
             body = response.read()
             return response.status, gzip.decompress(body) if response.getheader("Content-Encoding") else body
-        except (OSError, http.client.HTTPException):
+        except OSError, http.client.HTTPException:
             connection.close()
             return 599, b""
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Searches by words, phrases, beginnings of words and sparse vectors over HTTP, and hybrid searches beside their parts. Real texts:
-WordNet's glosses, with their tf-idf as sparse vectors. `./waggle bench text`; needs python3-numpy.
+WordNet's glosses, with their tf-idf as sparse vectors. `./waggle bench text`; needs NumPy.
 
 BENCH_ROWS: so many glosses only."""
 import collections

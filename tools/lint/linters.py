@@ -2,11 +2,13 @@
 
 import os
 import sys
+import tomllib
 from collections.abc import Iterator
+from fnmatch import fnmatch
 from itertools import groupby
 from pathlib import Path
 
-from .process import Result, failure_of, run
+from .process import LintError, Result, failure_of, run
 from .python_tools import python_tool
 
 
@@ -34,11 +36,26 @@ def shellcheck(paths: list[str]) -> Iterator[Result]:
         yield Result(path, failure_of(run("shellcheck", *options, path)))
 
 
+def older_targets(configuration: Path = Path("ruff.toml")) -> dict[str, str]:
+    """The patterns of the files that must run on an older Python, each with that version."""
+    try:
+        targets = tomllib.loads(configuration.read_text()).get("per-file-target-version", {})
+    except (OSError, tomllib.TOMLDecodeError) as error:
+        raise LintError(f"cannot read {configuration}: {error}") from error
+    return {pattern: target.replace("py3", "3.") for pattern, target in targets.items()}
+
+
 def mypy(paths: list[str]) -> Iterator[Result]:
     """One run per folder, because scripts import their siblings by bare names, which repeat between folders."""
-    for folder, group in groupby(sorted(paths, key=os.path.dirname), os.path.dirname):
+    targets = older_targets()
+
+    def run_of(path: str) -> tuple[str, list[str]]:
+        return os.path.dirname(path), [version for pattern, version in targets.items() if fnmatch(path, pattern)]
+
+    for (folder, versions), group in groupby(sorted(paths, key=run_of), run_of):
         files = list(group)
         options = ["--config-file=mypy.ini", "--scripts-are-modules", f"--python-executable={sys.executable}"]
+        options += [f"--python-version={version}" for version in versions]
         if any(Path(folder, marker).exists() for marker in ("__init__.py", "__main__.py")):
             options.append("--explicit-package-bases")
         done = run(python_tool("mypy"), *options, *files)

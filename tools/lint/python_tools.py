@@ -1,25 +1,13 @@
-"""Installs the pinned ruff and mypy into a virtual environment under build/."""
+"""Finds ruff and mypy, which tools/dev/environment.py installs beside this interpreter."""
 
-import fcntl
 import sys
 from pathlib import Path
 
-from .process import output_of
-
-REQUIREMENTS = Path(__file__).resolve().with_name("requirements.txt")
-VENV = REQUIREMENTS.parents[2] / "build" / "lint" / "venv"
+from .process import LintError
 
 
 def python_tool(name: str) -> Path:
-    # A virtual environment holds absolute paths, so it is also rebuilt when the checkout has moved.
-    wanted = f"{VENV}\n{sys.version}\n{REQUIREMENTS.read_text()}"
-    stamp = VENV / "installed"
-    VENV.parent.mkdir(parents=True, exist_ok=True)
-    with VENV.with_suffix(".lock").open("w") as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)
-        if not stamp.exists() or stamp.read_text() != wanted:
-            print(f"installing ruff and mypy into {VENV}", flush=True)
-            output_of(sys.executable, "-m", "venv", "--clear", str(VENV))
-            output_of(VENV / "bin" / "pip", "install", "--quiet", "--no-compile", "-r", str(REQUIREMENTS))
-            stamp.write_text(wanted)
-    return VENV / "bin" / name
+    program = Path(sys.executable).with_name(name)
+    if not program.exists():
+        raise LintError(f"{program} does not exist; use build/venv/bin/python, which ./waggle lint creates")
+    return program

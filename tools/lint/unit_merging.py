@@ -35,11 +35,11 @@ class _Group:
     local_names: set[str]
     all_names: set[str]
 
-    def admits(self, other: "_Group") -> bool:
+    def admits(self, other: _Group) -> bool:
         fits = self.kind is not None and self.kind == other.kind and self.sources + other.sources <= SOURCES_MAX
         return fits and not (self.local_names & other.all_names or other.local_names & self.all_names)
 
-    def add(self, other: "_Group") -> None:
+    def add(self, other: _Group) -> None:
         self.units += other.units
         self.sources += other.sources
         self.local_names |= other.local_names

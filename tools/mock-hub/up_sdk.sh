@@ -14,7 +14,7 @@ gateway_curl() {
 show_sdk_protocol() {
   local url=$1 usage
   WAGGLE_TOKEN=$(bash -c "$(gateway_curl "$url" "$ACME_ID" /auth/keys) -d '{\"name\":\"up\",\"permissions\":[\"ADMIN\"]}'" |
-    python3 -c 'import json, sys; print(json.load(sys.stdin)["api_key"])') || fail "the node issued no key for Acme"
+    /usr/bin/python3 -c 'import json, sys; print(json.load(sys.stdin)["api_key"])') || fail "the node issued no key for Acme"
   export WAGGLE_TOKEN
   load_collection "$url" glosses_verbs --pos verb || fail "the sample is not loaded; run ./waggle up --hub sdk again to resume"
   say "" "Acme and Birch come with the gateway's headers. Acme also has a key that Waggle holds." \

@@ -28,7 +28,7 @@ class Cost:
     compiler_seconds: float = 0.0  # a JVM's part of cpu_seconds, as is the next
     collector_seconds: float = 0.0
 
-    def __add__(self, other: "Cost") -> "Cost":
+    def __add__(self, other: Cost) -> Cost:
         return Cost(*(a + b for a, b in zip(astuple(self), astuple(other), strict=True)))
 
     @property
@@ -43,7 +43,7 @@ class Cost:
 class Engine:
     """`worker` takes the jobs. `pid` is the process that does the work, which may be the same."""
 
-    def __init__(self, name: str, worker: "subprocess.Popen[str]", pid: int) -> None:
+    def __init__(self, name: str, worker: subprocess.Popen[str], pid: int) -> None:
         self.name, self.worker, self.pid = name, worker, pid
         self.jvm_seconds: Callable[[], tuple[float, float]] = lambda: (0.0, 0.0)
 
@@ -82,7 +82,7 @@ class Engine:
 
 
 @contextlib.contextmanager
-def worker(core: int, *command: str, **environment: str) -> Iterator["subprocess.Popen[str]"]:
+def worker(core: int, *command: str, **environment: str) -> Iterator[subprocess.Popen[str]]:
     with subprocess.Popen(
         ["taskset", "-c", str(core), *command],
         stdin=subprocess.PIPE,

@@ -30,7 +30,7 @@ class Setting:
     def median_us(self) -> float:
         return statistics.median(self.cpu_us)
 
-    def times_as_fast_as(self, other: "Setting") -> float:
+    def times_as_fast_as(self, other: Setting) -> float:
         """The median of each round's ratio."""
         return statistics.median(theirs / ours for ours, theirs in zip(self.cpu_us, other.cpu_us, strict=True))
 

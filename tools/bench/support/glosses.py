@@ -1,5 +1,5 @@
 """Real vectors: WordNet's glosses as tf-idf, brought to few dimensions by a truncated SVD (Halko, Martinsson & Tropp, arXiv
-0909.4061, algorithm 4.4). Needs Debian's wordnet-base and python3-numpy.
+0909.4061, algorithm 4.4). Needs Debian's wordnet-base, and NumPy.
 
     python3 tools/bench/support/glosses.py DIRECTORY [DIMENSION]    writes base.fvecs and query.fvecs, rows of length 1
 """

@@ -117,7 +117,7 @@ class Neo4jServer:
         for thread in Path(f"/proc/{self.process.pid}/task").iterdir():
             try:
                 found += [thread] if (thread / "comm").read_text().startswith(names) else []
-            except (FileNotFoundError, ProcessLookupError):
+            except FileNotFoundError, ProcessLookupError:
                 continue  # It has ended meanwhile.
         return found
 

@@ -81,7 +81,7 @@ def bm25_glosses(count: int) -> SparseSet:
         return _vector({number[word]: scale * n / (n + saturation) for word, n in Counter(text).items()})
 
     def query(text: list[str]) -> Vector:
-        length = min(len(text), source.integers(2, 7))
+        length = min(len(text), int(source.integers(2, 7)))
         first = source.integers(len(text) - length + 1)
         return _vector({number[word]: 1.0 for word in text[first : first + length]})
 

@@ -155,7 +155,7 @@ class Embedded:
         try:
             self.pipe.send((method, arguments))
             return self.pipe.recv()
-        except (EOFError, OSError):
+        except EOFError, OSError:
             sys.exit("the library's process has ended")
 
     def _move_to(self, core: int) -> None:

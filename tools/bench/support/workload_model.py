@@ -117,7 +117,7 @@ class Model:
         }
 
     def _point(self, point: int) -> dict[str, Any]:
-        terms, weights = self.corpus.sparse(self.parts[0, point])
+        terms, weights = self.corpus.sparse(int(self.parts[0, point]))
         words = {"indices": terms.tolist(), "values": (weights * self.sparse_scales[point]).tolist()}
         return {"id": point, "vector": {"": self.vectors[point], "words": words}, "payload": self.payload(point)}
 

@@ -73,9 +73,9 @@ def install_python(directory):
     environment = {"PYTHONPATH": str(python_clients.installed("sdk"))}
     wheel = ["-m", "pip", "wheel", "--no-index", "--no-deps", "--no-build-isolation", "."]
     package = built("python", lambda sources: run(sources, sys.executable, *wheel, **environment))
-    run(directory, sys.executable, "-m", "venv", "--without-pip", "--system-site-packages", "venv")
+    run(directory, sys.executable, "-m", "venv", "--without-pip", "venv")
     python = directory / "venv" / "bin" / "python"
-    # Without an index, pip fails unless the pinned packages and Debian's NumPy satisfy the wheel's requirements.
+    # Without an index, pip fails unless the pinned packages satisfy the wheel's requirements.
     run(directory, python, "-m", "pip", "install", "--no-index", *package.glob("*.whl"), **environment)
     shutil.copy(package / "scenario.py", directory)
     (directory / "example.py").write_text(readme_block("python", "python"))

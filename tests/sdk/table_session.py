@@ -1,4 +1,4 @@
-"""The installed Python SDK with pyarrow and pandas. They run in another process, since they need a later NumPy."""
+"""The installed Python SDK with pyarrow and pandas. They run in the interpreter that it was installed for."""
 
 import json
 import os

@@ -2,10 +2,10 @@
 
 import fcntl
 import hashlib
+import os
 import shutil
 import subprocess
 import sys
-import tempfile
 from pathlib import Path
 
 from node import REPOSITORY
@@ -23,11 +23,9 @@ def installed(name):
         fcntl.flock(guard, fcntl.LOCK_EX)  # tests run side by side
         if not (directory / "whole").exists():
             shutil.rmtree(directory, ignore_errors=True)
-            # Debian's Python has no pip outside a virtual environment.
-            with tempfile.TemporaryDirectory() as venv:
-                subprocess.run([sys.executable, "-m", "venv", venv], check=True, timeout=120)
-                pip = [f"{venv}/bin/pip", "install", "--quiet", "--no-deps", "--no-compile", "--target", str(directory)]
-                subprocess.run([*pip, "-r", str(pins)], check=True, timeout=500)
+            pip = [sys.executable, "-m", "pip", "install", "--quiet", "--no-deps", "--no-compile"]
+            environment = os.environ | {"PYSTEMMER_SYSTEM_LIBSTEMMER": "1"}  # see bm25s.txt
+            subprocess.run([*pip, "--target", directory, "-r", pins], env=environment, check=True, timeout=500)
             (directory / "whole").touch()
     return directory
 
@@ -37,7 +35,6 @@ def qdrant_client():
     directory = str(installed("qdrant-client"))
     if directory not in sys.path:
         sys.path.insert(0, directory)
-        sys.modules.pop("typing_extensions", None)  # pytest may have loaded the system's, which is too old.
     import qdrant_client as module
 
     return module

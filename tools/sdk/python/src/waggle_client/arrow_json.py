@@ -49,7 +49,7 @@ def objects(names: Sequence[str], columns: Sequence[Sequence[str]], count: int) 
     """Joins columns of JSON texts into `count` objects."""
     keys = [f"{quote(name)}:" for name in names]
     rows = zip(*columns, strict=True) if columns else [()] * count
-    return ["{" + ",".join(map(str.__add__, keys, row)) + "}" for row in rows]
+    return ["{" + ",".join(map(str.__add__, keys, row, strict=True)) + "}" for row in rows]
 
 
 def _each(values: Iterable[Any], text: Callable[[Any], str]) -> list[str]:
@@ -242,7 +242,7 @@ class Column:
             if name[0] in "+-":
                 return datetime.strptime(name, "%z").tzinfo or UTC
             return UTC if name == "UTC" else ZoneInfo(name)
-        except (KeyError, ValueError, OSError):
+        except KeyError, ValueError, OSError:
             self.note(f"has the unknown time zone {name!r}; its times are given in UTC")
             return UTC
 
@@ -265,7 +265,7 @@ class Column:
     def _json(self, text: str) -> str:
         try:
             json.loads(text, parse_constant=_refuse_constant)
-        except (ValueError, RecursionError):
+        except ValueError, RecursionError:
             self.note("has invalid JSON, which became strings")
             return quote(text)
         return text.strip().replace("\n", " ").replace("\r", " ")  # Valid JSON has these only between its tokens.

@@ -8,7 +8,7 @@ import time
 from collections.abc import AsyncIterator, Callable, Coroutine, Iterator, Sequence
 from dataclasses import replace
 from http.cookiejar import CookieJar, DefaultCookiePolicy
-from typing import Any, Concatenate, ParamSpec, Self, TypedDict, TypeVar, Unpack, cast
+from typing import Any, Concatenate, Self, TypedDict, Unpack, cast
 
 import httpx
 
@@ -21,9 +21,6 @@ from .operations import Plan
 from .retry import Attempts, Endpoints, Settings
 from .table_upsert import upsert_table
 from .wire import Call, Response
-
-P = ParamSpec("P")
-T = TypeVar("T")
 
 _CONNECT_SECONDS_MAX = 5.0
 _UUID = re.compile(r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}", re.IGNORECASE)
@@ -90,36 +87,38 @@ def _describe(method: Callable[..., object], operation: Callable[..., object]) -
     method.__doc__ = operation.__doc__
 
 
-def _blocking(operation: Callable[P, Plan[T]]) -> Callable[Concatenate["Client", P], T]:
-    def method(client: "Client", /, *args: P.args, **kwargs: P.kwargs) -> T:
+def _blocking[**P, T](operation: Callable[P, Plan[T]]) -> Callable[Concatenate[Client, P], T]:
+    def method(client: Client, /, *args: P.args, **kwargs: P.kwargs) -> T:
         return client._run(operation(*args, **kwargs))
 
     _describe(method, operation)
     return method
 
 
-def _blocking_with_settings(
+def _blocking_with_settings[**P, T](
     operation: Callable[Concatenate[Settings, P], Plan[T]],
-) -> Callable[Concatenate["Client", P], T]:
-    def method(client: "Client", /, *args: P.args, **kwargs: P.kwargs) -> T:
+) -> Callable[Concatenate[Client, P], T]:
+    def method(client: Client, /, *args: P.args, **kwargs: P.kwargs) -> T:
         return client._run(operation(client._settings, *args, **kwargs))
 
     _describe(method, operation)
     return method
 
 
-def _awaitable(operation: Callable[P, Plan[T]]) -> Callable[Concatenate["AsyncClient", P], Coroutine[Any, Any, T]]:
-    async def method(client: "AsyncClient", /, *args: P.args, **kwargs: P.kwargs) -> T:
+def _awaitable[**P, T](
+    operation: Callable[P, Plan[T]],
+) -> Callable[Concatenate[AsyncClient, P], Coroutine[Any, Any, T]]:
+    async def method(client: AsyncClient, /, *args: P.args, **kwargs: P.kwargs) -> T:
         return await client._run(operation(*args, **kwargs))
 
     _describe(method, operation)
     return method
 
 
-def _awaitable_with_settings(
+def _awaitable_with_settings[**P, T](
     operation: Callable[Concatenate[Settings, P], Plan[T]],
-) -> Callable[Concatenate["AsyncClient", P], Coroutine[Any, Any, T]]:
-    async def method(client: "AsyncClient", /, *args: P.args, **kwargs: P.kwargs) -> T:
+) -> Callable[Concatenate[AsyncClient, P], Coroutine[Any, Any, T]]:
+    async def method(client: AsyncClient, /, *args: P.args, **kwargs: P.kwargs) -> T:
         return await client._run(operation(client._settings, *args, **kwargs))
 
     _describe(method, operation)
@@ -207,7 +206,7 @@ class Client(_Base):
     def __exit__(self, *_: object) -> None:
         self.close()
 
-    def _run(self, plan: Plan[T]) -> T:
+    def _run[T](self, plan: Plan[T]) -> T:
         try:
             call = next(plan)
             while True:
@@ -320,7 +319,7 @@ class AsyncClient(_Base):
     async def __aexit__(self, *_: object) -> None:
         await self.aclose()
 
-    async def _run(self, plan: Plan[T]) -> T:
+    async def _run[T](self, plan: Plan[T]) -> T:
         try:
             call = next(plan)
             while True:

@@ -1,11 +1,11 @@
 """What the methods for documents take and return."""
 
 from dataclasses import dataclass
-from typing import Any, Literal, TypeAlias
+from typing import Any, Literal
 
 from .models import Payload
 
-DocumentStatus: TypeAlias = Literal["ready", "pending", "failed"]
+type DocumentStatus = Literal["ready", "pending", "failed"]
 
 
 @dataclass

@@ -3,7 +3,7 @@
 import math
 from collections.abc import Iterable
 from dataclasses import dataclass, fields
-from typing import Any, TypeVar
+from typing import Any
 
 from .document_models import (
     Backlog,
@@ -19,8 +19,6 @@ from .models import BatchResult, Payload
 from .operations import BATCH_SIZE, Plan, send_batches, with_params
 from .retry import Settings
 from .wire import Call, Response, collection_path, encode, path_segment, request_id_or_new, without_none
-
-T = TypeVar("T")
 
 _BATCH_BYTES_MAX = 1 << 20
 _POLL_SECONDS = 10
@@ -50,7 +48,7 @@ class _StallWatch:
             raise UnavailableError(f"The embedding of collection {self._collection!r} is stalled: {stalled}")
 
 
-def _read(model: type[T], response: Response, body: Any = None) -> T:
+def _read[T](model: type[T], response: Response, body: Any = None) -> T:
     """Members that a later node adds are left out."""
     body = response.json() if body is None else body
     names = {field.name for field in fields(model)}  # type: ignore[arg-type]

@@ -3,19 +3,19 @@
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from os import PathLike
-from typing import Any, Literal, NotRequired, Protocol, TypeAlias, TypedDict
+from typing import Any, Literal, NotRequired, Protocol, TypedDict
 
 import numpy as np
 from numpy.typing import NDArray
 
 #: A string, or an unsigned 64-bit integer. The node returns every id as a string.
-Id: TypeAlias = str | int | np.integer[Any]
-Dense: TypeAlias = Sequence[float] | NDArray[Any]
-Payload: TypeAlias = Mapping[str, Any]
+type Id = str | int | np.integer[Any]
+type Dense = Sequence[float] | NDArray[Any]
+type Payload = Mapping[str, Any]
 #: The node's filter language, such as {"must": [{"key": "lang", "match": {"value": "en"}}]}.
-Filter: TypeAlias = Mapping[str, Any]
-Metric: TypeAlias = Literal["cosine", "euclidean", "dot", "manhattan"]
-Datatype: TypeAlias = Literal["float32", "float16", "uint8"]
+type Filter = Mapping[str, Any]
+type Metric = Literal["cosine", "euclidean", "dot", "manhattan"]
+type Datatype = Literal["float32", "float16", "uint8"]
 
 
 @dataclass(eq=False)
@@ -27,8 +27,8 @@ class Sparse:
 
 
 #: A dense vector, a multivector (one row per vector) or a sparse vector.
-Vector: TypeAlias = Dense | Sequence[Dense] | Sparse
-StoredVector: TypeAlias = NDArray[np.float32] | Sparse
+type Vector = Dense | Sequence[Dense] | Sparse
+type StoredVector = NDArray[np.float32] | Sparse
 
 
 @dataclass(eq=False)
@@ -132,7 +132,7 @@ class ArrowStream(Protocol):
 
 
 #: A string is the path of a Parquet file.
-TableSource: TypeAlias = ArrowStream | str | PathLike[str]
+type TableSource = ArrowStream | str | PathLike[str]
 
 
 class TableColumns(TypedDict, total=False):

@@ -1,7 +1,7 @@
 """Each operation once, for both clients: a generator that yields calls and is sent their responses."""
 
 from collections.abc import Callable, Generator, Iterable, Iterator, Mapping, Sequence
-from typing import Any, TypeAlias, TypeVar, Unpack, cast
+from typing import Any, Unpack, cast
 from urllib.parse import quote, urlencode
 
 from .errors import ProtocolError, WaggleError, batch_error
@@ -25,8 +25,7 @@ from .models import (
 )
 from .wire import Call, Response, collection_path, encode, read_hit, read_point, request_id_or_new, without_none
 
-T = TypeVar("T")
-Plan: TypeAlias = Generator[Call, Response, T]
+type Plan[T] = Generator[Call, Response, T]
 
 BATCH_SIZE = 500
 _BATCH_BYTES_MAX = 8 << 20

@@ -53,7 +53,7 @@ def _texts(column: Column, values: pd.Series) -> list[str]:
     if dtype != np.dtype(object) and not isinstance(dtype, pd.PeriodDtype | pd.IntervalDtype):
         try:
             array = pa.array(values, from_pandas=True)
-        except (pa.ArrowException, TypeError):
+        except pa.ArrowException, TypeError:
             pass  # Sparse columns, for example.
         else:
             chunks = array.chunks if isinstance(array, pa.ChunkedArray) else [array]

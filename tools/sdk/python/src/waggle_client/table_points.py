@@ -6,12 +6,12 @@ import uuid
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from datetime import UTC, datetime, timedelta
-from typing import Any, TypeAlias
+from typing import Any
 
 from .errors import TableError
 from .models import Point, TableColumns, TableLayout
 
-Row: TypeAlias = Mapping[str, Any]
+type Row = Mapping[str, Any]
 
 _DEFAULT_NAMES = {
     "id_column": ("id", "_id"),
@@ -171,5 +171,5 @@ def _milliseconds(value: object) -> int | None:
         return int(value)
     try:
         return (datetime.fromisoformat(str(value)) - _EPOCH) // timedelta(milliseconds=1)
-    except (ValueError, TypeError):  # The latter for a time without a zone.
+    except ValueError, TypeError:  # The latter for a time without a zone.
         return None

@@ -23,7 +23,7 @@ _FIRST_ROWS = 100
 _LOG = logging.getLogger("waggle_client")
 
 
-def _open(source: TableSource, notify: Callable[[str], None], files: ExitStack) -> "Table":
+def _open(source: TableSource, notify: Callable[[str], None], files: ExitStack) -> Table:
     require_pyarrow()
     from . import tables
 

@@ -53,7 +53,7 @@ def _range_index(schema: pa.Schema, count: int | None, notify: Notify) -> tuple[
     try:
         (index,) = schema.pandas_metadata["index_columns"]
         name, values = index["name"], range(index["start"], index["stop"], index["step"])
-    except (TypeError, KeyError, ValueError):
+    except TypeError, KeyError, ValueError:
         return None
     if name is None and (values.start, values.step) == (0, 1):
         return None

@@ -1,14 +1,14 @@
 """Usage by day, and the reports sent to HiveHub."""
 
 from datetime import date
-from typing import TypeAlias, cast
+from typing import cast
 
 from .operations import Plan, all_pages, read_pages, with_params
 from .tenant_models import ClusterReports, ClusterUsage, UsageHistory, UsageReport
 from .wire import Call
 
 #: A day in UTC. A string is YYYY-MM-DD.
-Day: TypeAlias = date | str | None
+type Day = date | str | None
 
 
 def _in_period(path: str, first_day: Day, last_day: Day) -> str:

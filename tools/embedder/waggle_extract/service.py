@@ -21,7 +21,8 @@ from .isolation import Limits, run_limited
 
 HEAD_SECONDS_MAX, TRANSFER_SECONDS_MAX = 5, 30
 BLOCK_BYTES = 1 << 16
-PR_SET_DUMPABLE = 4
+PR_SET_DUMPABLE, MFD_CLOEXEC = 4, 1
+LIBC = ctypes.CDLL(None, use_errno=True)
 STOP_SIGNALS = (signal.SIGTERM, signal.SIGINT)
 
 
@@ -31,6 +32,14 @@ class Service:
     limits: Limits
     api_key: str | None
     workers: int
+
+
+def _memory_file() -> int:
+    """A Python that was built for an old glibc, such as conda-forge's, has no `os.memfd_create`."""
+    descriptor: int = LIBC.memfd_create(b"upload", MFD_CLOEXEC)
+    if descriptor < 0:
+        raise OSError(ctypes.get_errno(), "memfd_create failed")
+    return descriptor
 
 
 class Exchange(BaseHTTPRequestHandler):
@@ -89,7 +98,7 @@ class Exchange(BaseHTTPRequestHandler):
             self._receive(length, None)
             message = f"The file is larger than {limits.memory_mb} MiB; split it, or raise --memory-mb"
             raise ExtractError("too_large", message)
-        with open(os.memfd_create("upload"), "wb") as file:
+        with open(_memory_file(), "wb") as file:
             self._receive(length, file)
             file.flush()
             signal.alarm(0)
@@ -149,7 +158,7 @@ def _reap(workers: set[int], workers_max: int) -> None:
 def listen(listener: socket.socket, service: Service) -> NoReturn:
     """Connections beyond `service.workers` wait in the listener's backlog. A stop ends those in progress."""
     # Otherwise one file's parser could read another's file through /proc, since they have the same user.
-    ctypes.CDLL(None).prctl(PR_SET_DUMPABLE, *[ctypes.c_ulong(0)] * 4)
+    LIBC.prctl(PR_SET_DUMPABLE, *[ctypes.c_ulong(0)] * 4)
     signal.signal(signal.SIGCHLD, signal.SIG_DFL)
     for number in STOP_SIGNALS:
         signal.signal(number, lambda *_: sys.exit(0))

@@ -186,6 +186,9 @@ def hub(tmp_path):
             "HF_ASSETS_CACHE": str(tmp_path / "assets"),
             "HF_HOME": str(tmp_path),
             "HF_HUB_OFFLINE": "0",
+            # More than the Hub's client can wait for a connection.
+            "HF_HUB_ETAG_TIMEOUT": "3000000",
+            "HF_HUB_DOWNLOAD_TIMEOUT": "3000000",
         }
         threading.Thread(target=server.serve_forever, daemon=True).start()
         yield server

@@ -13,8 +13,10 @@ from node import REPOSITORY
 
 pytestmark = [pytest.mark.full, pytest.mark.timeout(2400)]
 
-# From conda-forge, because PyPI's PyTorch for x86-64 comes only with CUDA's libraries.
-PACKAGES = ["python=3.11", "pytorch=2.13.0=cpu*", "sentence-transformers=5.3.0", "transformers=4.57.6"]
+# From conda-forge, because PyPI's PyTorch for x86-64 comes only with CUDA's libraries. The build decides the Python.
+FROM_CONDA = ["python=3.13", "pytorch=2.14.1=cpu*", "pip"]
+FROM_PYPI = ["sentence-transformers==6.4.0", "transformers==5.27.1"]
+PACKAGES = FROM_CONDA + FROM_PYPI
 ORIGINAL = "sentence-transformers/all-MiniLM-L6-v2"
 RERANKER = "cross-encoder/ms-marco-MiniLM-L6-v2"
 # Its last part lies beyond the tokenizer's own limit of 128 tokens, and across the model's of 256.
@@ -62,10 +64,12 @@ def reference_python():
     with prefix.with_suffix(".lock").open("w") as guard:
         fcntl.flock(guard, fcntl.LOCK_EX)
         if not stamp.exists() or stamp.read_text().split() != PACKAGES:
-            assert shutil.which("micromamba"), "this test installs sentence-transformers with micromamba"
+            assert shutil.which("micromamba"), "this test installs PyTorch with micromamba"
             shutil.rmtree(prefix, ignore_errors=True)
-            command = ["micromamba", "create", "--yes", "--prefix", prefix, "--channel", "conda-forge", *PACKAGES]
-            subprocess.run(command, stdin=subprocess.DEVNULL, check=True, timeout=1500)
+            command = ["micromamba", "create", "--yes", "--prefix", prefix, "--channel", "conda-forge", *FROM_CONDA]
+            subprocess.run(command, stdin=subprocess.DEVNULL, check=True, timeout=1000)
+            command = [prefix / "bin/python", "-m", "pip", "install", "--quiet", "--only-binary=:all:", *FROM_PYPI]
+            subprocess.run(command, check=True, timeout=500)
             stamp.write_text("\n".join(PACKAGES))
     return prefix / "bin/python"
 
@@ -74,7 +78,9 @@ def reference_python():
 def reference():
     task = json.dumps([ORIGINAL, RERANKER, TEXTS, RERANKS]).encode()
     command = [reference_python(), "-c", REFERENCE]
-    return json.loads(subprocess.check_output(command, input=task, env=embedder_environment(), timeout=800))
+    # The Hub's client cannot connect with an inherited timeout of more than 24 days.
+    environment = embedder_environment(HF_HUB_ETAG_TIMEOUT="800")
+    return json.loads(subprocess.check_output(command, input=task, env=environment, timeout=800))
 
 
 @pytest.fixture(scope="module")

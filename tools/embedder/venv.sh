@@ -13,9 +13,27 @@ describe_venv() {
   venv=$(realpath -m -- "${!venv_variable:-$default}")
   python=${EMBEDDER_PYTHON:-/usr/bin/python3}
   own_pip=
-  if [[ -z ${EMBEDDER_PYTHON:-} && -f $folder/../../../python/pip.whl ]]; then
+  if [[ -n ${EMBEDDER_PYTHON:-} ]]; then
+    return 0
+  elif [[ -f $folder/../../waggle && -f $folder/../../.python-version ]]; then
+    prefer_python_of_clone "$folder/../.."
+  elif [[ -f $folder/../../../python/pip.whl ]]; then
     use_python_of_archive "$(realpath -- "$folder/../../../python")"
   fi
+}
+
+# prefer_python_of_clone ROOT: the version in .python-version, if this machine has it. The environment's own comes first,
+# so that a caller with another PATH does not find it out of date. build/venv is that of the tests.
+prefer_python_of_clone() {
+  local name candidate found
+  name=python$(<"$1/.python-version")
+  for candidate in "$venv/bin/$name" "$1/build/venv/bin/$name" "$name"; do
+    # It is run, because a version manager has shims also for versions that are not active.
+    if found=$("$candidate" -I -S -c 'import sys; print(sys.executable)' 2>/dev/null); then
+      python=$(realpath -- "$found")
+      return 0
+    fi
+  done
 }
 
 # The release archive has its own Python. Its OpenSSL knows only Debian's place for the trusted certificates.
@@ -49,7 +67,7 @@ install_venv() {
       fail "$venv is not a virtual environment and not empty; set $venv_variable to another directory"
     echo "installing the Python packages of ${0##*/} into $venv" >&2
     "$python" -m venv --clear ${own_pip:+--without-pip} "$venv" >&2 ||
-      fail "cannot create $venv; on Debian, install python3-venv"
+      fail "$python cannot create $venv; on Debian, install python3-venv"
     "$venv/bin/python" "${own_pip:-$venv/bin/pip}" install --quiet --no-deps --only-binary :all: "$@" -r "$requirements" >&2 ||
       fail "pip could not install $requirements"
     wanted_stamp >"$venv/installed"

@@ -6,7 +6,12 @@ set -euo pipefail
 ROOT=$(dirname "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")")
 cd "$ROOT"
 
-# As deep as build/release, so that the compiler's command lines are the same and ccache has every object.
+# The package runs on Debian's C++ library, so Debian's compiler builds it, even where a newer one is the default.
+PATH=/usr/bin:$PATH
+export LD_LIBRARY_PATH
+LD_LIBRARY_PATH=/usr/lib/$(g++ -print-multiarch)
+
+# As deep as build/release, so that ccache has every object if that was built by the same compiler.
 BUILD=build/package-release
 OUTPUT=build/package
 STAGING=$OUTPUT/staging

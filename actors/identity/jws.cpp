@@ -74,6 +74,7 @@ std::optional<std::string> verify_jws(std::string_view token, std::string_view j
   const auto last = token.rfind('.');
   const auto payload = token.substr(first + 1, last - first - 1);
   const auto signature = token.substr(last + 1);
+  // NOLINTNEXTLINE(bugprone-suspicious-stringview-data-usage): `s%` takes the length that follows
   const jose_json jws(json_pack("{s:s%,s:s%,s:s%}", "protected", token.data(), first, "payload", payload.data(),
                                 payload.size(), "signature", signature.data(), signature.size()));
   if (!jws || !jose_jws_ver(silent_context().get(), jws.get(), jws.get(), key.get(), true)) return std::nullopt;

@@ -54,7 +54,7 @@ usage::sent_report report_of_day(std::int64_t day, std::uint64_t position) {
 
 TEST_CASE("usage history: each entry counts in its day, whatever the clocks and the batches") {
   const auto who = owner(1);
-  std::mt19937 random(7);  // NOLINT(cert-msc32-c,cert-msc51-cpp): a fixed seed
+  std::mt19937 random(7);  // NOLINT(bugprone-random-generator-seed): a failure must replay
   machine_world single, batched(true);
   const auto docs = make(single, who, "docs");
   make(batched, who, "docs");

@@ -186,7 +186,7 @@ void scan(const vector_block& block, const prepared_query& query, const row_filt
     rows[n++] = row;
     if (n == batch_rows) flush();
   });
-  flush();
+  if (n > 0) flush();
 }
 
 void scan_rows(const vector_block& block, const prepared_query& query, std::span<const std::uint32_t> rows,

@@ -5,7 +5,7 @@
 #include <set>
 
 #include "actors/cluster_backup/cluster_keeper.hpp"
-#include "actors/metering/hub_accounts.hpp"
+#include "actors/protocol/hub_account_records.hpp"
 #include "actors/runtime/jobs.hpp"
 #include "actors/tenancy/tenant_standing.hpp"
 #include "storage/format_gate.hpp"

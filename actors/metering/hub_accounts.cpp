@@ -5,6 +5,7 @@
 #include <string_view>
 #include <utility>
 
+#include "actors/protocol/hub_account_records.hpp"
 #include "actors/runtime/jobs.hpp"
 #include "base/text_out.hpp"
 #include "storage/format_gate.hpp"
@@ -13,7 +14,6 @@
 
 namespace waggle {
 namespace {
-constexpr std::string_view accounts_space = "hub_accounts";
 constexpr std::array<std::string_view, 3> scope_words = {"unknown", "user", "collection"};
 constexpr std::array<std::string_view, 3> meaning_words = {"unknown", "totals", "increments"};
 
@@ -24,10 +24,10 @@ std::string account_key(const tenant_id& user, std::string_view rest) {
 }
 
 put_record_op put_account(std::string name, std::string value) {
-  return {std::string(accounts_space), std::move(name), std::move(value), std::nullopt};
+  return {std::string(hub_accounts_space), std::move(name), std::move(value), std::nullopt};
 }
 
-erase_record_op erase_account(std::string name) { return {std::string(accounts_space), std::move(name)}; }
+erase_record_op erase_account(std::string name) { return {std::string(hub_accounts_space), std::move(name)}; }
 
 std::string encode_claim(const record_claim& claim) {
   std::string out;
@@ -57,18 +57,11 @@ void adopt_meaning(std::atomic<Meaning>& known, const std::array<std::string_vie
 
 }  // namespace
 
-put_record_op restore_record(const lost_period& lost) {
-  std::string out;
-  json_writer w(out);
-  w.begin_object().member("backup_ms", lost.backup_ms).member("restored_ms", lost.restored_ms).end_object();
-  return put_account("restore", std::move(out));
-}
-
 hub_accounts::hub_accounts(runtime& rt, ledger& book, node_records& records, const clock& time)
     : rt_(rt), book_(book), records_(records), time_(time), tasks_(rt, "hub_accounts") {}
 
 hub_accounts::reply<std::vector<record_change>> hub_accounts::read(std::string key_prefix) {
-  auto work = [this, &key_prefix] { return records_.read_prefix(accounts_space, key_prefix); };
+  auto work = [this, &key_prefix] { return records_.read_prefix(hub_accounts_space, key_prefix); };
   co_return co_await run_blocking(rt_, std::move(work));
 }
 

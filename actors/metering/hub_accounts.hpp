@@ -16,9 +16,6 @@
 
 namespace waggle {
 
-/// The record that a cluster restore ends with.
-put_record_op restore_record(const lost_period& lost);
-
 class hub_accounts final : public hub_memory {
  public:
   template <class T>

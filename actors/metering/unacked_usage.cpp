@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "actors/protocol/hub_silence.hpp"
 #include "base/clock.hpp"
 #include "base/log.hpp"
 #include "base/uuid.hpp"
@@ -66,7 +65,7 @@ void unacked_usage::failed(const tenant_id& tenant, report_kind kind, const fail
               {{"tenant", to_string(tenant)}, {"why", why.message}});
   const std::lock_guard guard(lock_);
   const auto [place, first] = entries_.try_emplace(tenant);
-  place->second = {kind, rejected, why_unreported(why), acked_ms, first ? time_.unix_ms() : place->second.failing_ms};
+  place->second = {kind, rejected, why.message, acked_ms, first ? time_.unix_ms() : place->second.failing_ms};
 }
 
 void unacked_usage::acknowledged(const tenant_id& tenant) {

@@ -8,7 +8,6 @@
 #include "actors/client/ledger.hpp"
 #include "actors/client/tenant_roll.hpp"
 #include "actors/metering/usage_writer.hpp"
-#include "actors/protocol/hub_silence.hpp"
 #include "actors/protocol/peer_rpc.hpp"
 #include "actors/protocol/services.hpp"
 #include "actors/runtime/jobs.hpp"
@@ -172,7 +171,7 @@ usage_archive::reply<void> usage_archive::record(tenant_id tenant, usage_history
     const auto& why = taken.error();
     report.ended =
         why.code == ec::forbidden || why.code == ec::tenant_not_found ? outcome::rejected : outcome::unanswered;
-    report.error = why_unreported(why);
+    report.error = why.message.empty() ? std::string(info(why.code).text) : why.message;
   }
   auto find = [&kv = node_.kv, tenant, id = report.id] { return usage_history::find_report(kv, tenant, id); };
   const auto stored = co_await run_in(node_.rt, work_class::maintenance, tenant_id{}, std::move(find));

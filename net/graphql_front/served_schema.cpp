@@ -151,7 +151,7 @@ type Mutation {
 }  // namespace
 
 const served_schema& graphql_schema() {
-  static const served_schema made(std::move(*graphql::schema::read(definitions)));
+  static const served_schema made(*graphql::schema::read(definitions));
   return made;
 }
 

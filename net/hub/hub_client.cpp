@@ -464,6 +464,11 @@ boost::asio::awaitable<result<void>> hub_client::report_usage(tenant_id user, st
   co_return in_operators_words(sent);
 }
 
+boost::asio::awaitable<result<bool>> hub_client::takes_totals() {
+  const auto sdk = co_await speaks_sdk();
+  co_return in_operators_words(sdk);
+}
+
 boost::asio::awaitable<result<void>> hub_client::report_totals(const hub_totals& totals, const totals_source& source) {
   const auto sent = co_await sdk_.report(totals, source);
   reports_.counter({sent ? "success" : "failure"}).add();

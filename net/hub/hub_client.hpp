@@ -60,7 +60,7 @@ class hub_client final : public hub_api {
   std::optional<hub_quota> known_quota(const tenant_id& user) override;
   boost::asio::awaitable<std::optional<growth_opinion>> check_quota(tenant_id user, std::string_view operation,
                                                                     std::uint64_t size, std::string trace) override;
-  reply<bool> takes_totals() override { return speaks_sdk(); }
+  reply<bool> takes_totals() override;
   reply<void> report_usage(tenant_id user, std::string body, std::string idempotency_key) override;
   reply<void> report_totals(const hub_totals& totals, const totals_source& source) override;
   reply<void> ship_logs(std::string body) override;

@@ -20,23 +20,27 @@ inline constexpr auto hub_faults = std::to_array<hub_fault_texts>({
     {hub_speaks_neither, "HiveHub's answers are not understood; retry later"},
 });
 
-/// HUB_UNAVAILABLE, in the client's words for `fault` if it is one of `hub_faults`.
+/// Why usage is overdue during an outage.
+inline constexpr std::string_view hub_silent = "HiveHub does not answer";
+
+/// HUB_UNAVAILABLE, in the client's words for `fault` if it is one of `hub_faults`. Its subject is the operator's.
 inline failure unavailable_for(std::string_view fault) {
   failure why(ec::hub_unavailable);
   for (const auto& one : hub_faults)
-    if (one.for_operator == fault) why.message = one.for_client;
+    if (one.for_operator == fault) {
+      why.message = one.for_client;
+      why.subject = fault;
+    }
   return why;
 }
 
-/// The reverse, for a call that no client waits for.
-inline result<void> in_operators_words(const result<void>& outcome) {
-  for (const auto& one : hub_faults)
-    if (!outcome && outcome.error().message == one.for_client) {
-      auto why = outcome.error();
-      why.message = one.for_operator;
-      return why;
-    }
-  return outcome;
+/// For a call that no client waits for.
+template <class T>
+result<T> in_operators_words(const result<T>& outcome) {
+  if (outcome || outcome.error().code != ec::hub_unavailable) return outcome;
+  auto why = outcome.error();
+  why.message = why.subject.empty() ? hub_silent : std::string_view(why.subject);
+  return why;
 }
 
 }  // namespace waggle

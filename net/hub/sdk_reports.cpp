@@ -238,7 +238,11 @@ client::reply<void> client::report_graph(tenant_id user, const graph_totals& wan
     const auto after = co_await graph_held(user);
     if (!after) co_return after.error();
     const auto learned = learn_meanings(known, *before, update, *after);
-    if (!learned) co_return failure(ec::hub_unavailable, "HiveHub does not show the graph's usage as sent");
+    if (!learned) {
+      failure why(ec::hub_unavailable);
+      why.subject = "HiveHub does not show the graph's usage as sent";
+      co_return why;
+    }
     graph_meanings_ = *learned;
     const bool was_replaced =
         *learned == all_totals || (learned->bytes == usage_meaning::totals && known.bytes != learned->bytes);

@@ -1,6 +1,5 @@
 #include "tools/wagglectl/doctor_hub.hpp"
 
-#include "actors/protocol/hub_silence.hpp"
 #include "net/hub/hub_faults.hpp"
 #include "net/hub/hub_probe.hpp"
 #include "net/hub/hub_wire.hpp"

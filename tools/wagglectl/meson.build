@@ -58,10 +58,12 @@ wagglectl_lib = static_library('wagglectl',
     'documents/document_progress.cpp', 'documents/document_run.cpp', 'documents/front_matter.cpp',
     'documents/reembedding_run.cpp']),
   custom_target(kwargs: core_unit, output: 'commands.unity.cpp', input: [
-    'api.cpp', 'audit.cpp', 'backup_drill.cpp', 'backup_transfer.cpp', 'export_download.cpp', 'private_file.cpp', 'backup_work.cpp', 'collections.cpp',
+    'api.cpp', 'backup_drill.cpp', 'backup_transfer.cpp', 'private_file.cpp', 'backup_work.cpp', 'collections.cpp',
     'console.cpp', 'disk_probe.cpp', 'doctor.cpp', 'doctor_judge.cpp', 'endpoint.cpp', 'doctor_hub.cpp', 'hub_connection.cpp', 'hub_keys.cpp',
-    'ip_lists.cpp', 'keys.cpp', 'mcp.cpp', 'migrate.cpp', 'node_settings.cpp', 'search.cpp', 'status.cpp',
-    'compact.cpp', 'scrub.cpp', 'tenant_tiers.cpp', 'tenants.cpp', 'usage.cpp', 'usage_listing.cpp', 'doctor_damage.cpp', 'doctor_security.cpp', 'payload_cells.cpp']),
+    'mcp.cpp', 'migrate.cpp', 'node_settings.cpp', 'search.cpp', 'status.cpp', 'audit.cpp',
+    'compact.cpp', 'scrub.cpp', 'usage.cpp', 'doctor_damage.cpp', 'doctor_security.cpp', 'payload_cells.cpp']),
+  custom_target(kwargs: core_unit, output: 'tenant_commands.unity.cpp', input: [
+    'export_download.cpp', 'ip_lists.cpp', 'keys.cpp', 'tenant_tiers.cpp', 'tenants.cpp', 'usage_listing.cpp']),
   override_options: cold_code, cpp_args: version_arg, link_with: graph_commands_lib,
   include_directories: root_inc,
   dependencies: [import_files_dep, apply_dep, audit_chain_dep, base_dep, boost_dep, hub_cores_dep, config_dep, net_http_dep, openssl_dep, peer_files_dep, cli11_dep, yaml_dep, threads_dep])

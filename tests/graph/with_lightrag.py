@@ -53,7 +53,7 @@ async def upserts(storage):
     assert await storage.has_edge("North", "Ada") and not await storage.has_edge("Ada", "Clover")
     assert sorted(node["id"] for node in await storage.get_all_nodes()) == NAMES
     listed = sorted((edge["source"], edge["target"]) for edge in await storage.get_all_edges())
-    assert listed == sorted(EDGES + [edge[::-1] for edge in EDGES]), listed
+    assert listed == sorted(EDGES), listed
 
 
 async def concurrent_upserts(storage):

@@ -72,7 +72,7 @@ def _install(package: str, prefix: Path) -> None:
     if os.environ.get("NO_SETUP") == "1" or not shutil.which("micromamba"):
         raise NoInstallerError(f"{missing}; install it, or install micromamba and unset NO_SETUP")
     print(f"installing {package} into {prefix}", file=sys.stderr, flush=True)
-    create = ["micromamba", "create", "--yes", "--quiet", "--override-channels", "--channel=conda-forge"]
+    create = ["micromamba", "create", "--yes", "--override-channels", "--channel=conda-forge"]
     for _ in range(DOWNLOAD_ATTEMPTS):
         shutil.rmtree(prefix, ignore_errors=True)
         failure = failure_of(run("timeout", "900", *create, f"--prefix={prefix}", package))

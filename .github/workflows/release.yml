@@ -12,7 +12,7 @@ jobs:
   version:
     runs-on: ubuntu-24.04
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - name: The tag is the project's version
         run: |
           grep -F "version: '${GITHUB_REF_NAME#v}'," meson.build
@@ -28,7 +28,7 @@ jobs:
     env:
       DEBIAN: ${{ matrix.debian }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - name: Build the package and the archive
         run: |
           docker run --rm --volume "$PWD:/waggle" --workdir /waggle --env "RELEASE_VERSION=${GITHUB_REF_NAME#v}" \
@@ -56,7 +56,7 @@ jobs:
             docker save "$image:$version" | gzip >"dist/$image-$version-image-$machine.tar.gz"
           done
         shell: bash
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: node-${{ matrix.debian }}-${{ matrix.runner }}
           path: dist
@@ -66,12 +66,19 @@ jobs:
     needs: version
     runs-on: ubuntu-24.04
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-dotnet@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-python@v7
+        with:
+          python-version-file: .python-version
+      - uses: actions/setup-node@v7
+        with:
+          node-version: "26"
+      - run: rustup toolchain install 1.100 --profile minimal && rustup default 1.100
+      - uses: actions/setup-dotnet@v6
         with:
           dotnet-version: "10.0.x"
       - run: tools/sdk/package.sh
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: sdks
           path: build/sdk
@@ -83,7 +90,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           path: dist
           merge-multiple: true

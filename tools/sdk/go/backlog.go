@@ -107,14 +107,14 @@ func (c *Client) waitForBacklog(ctx context.Context, collection string, untilChu
 func (c *Client) putWhenThereIsRoom(ctx context.Context, collection string, next call) (response *Response, err error) {
 	outcomeUnknown, hadRoom := false, false
 	defer func() {
-		if failure := (*Error)(nil); errors.As(err, &failure) {
+		if failure, ok := errors.AsType[*Error](err); ok {
 			failure.OutcomeUnknown, failure.RequestID = failure.OutcomeUnknown || outcomeUnknown, next.requestID
 		}
 	}()
 	for {
 		response, err := c.send(ctx, next)
-		var refusal *Error
-		if !errors.As(err, &refusal) || refusal.Code != "QUEUE_FULL" || refusal.RetryAfter > c.settings.maxRetryAfter {
+		refusal, ok := errors.AsType[*Error](err)
+		if !ok || refusal.Code != "QUEUE_FULL" || refusal.RetryAfter > c.settings.maxRetryAfter {
 			return response, err
 		}
 		outcomeUnknown = outcomeUnknown || refusal.OutcomeUnknown

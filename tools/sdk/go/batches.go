@@ -1,11 +1,12 @@
 package waggle
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"sort"
+	"slices"
 	"strings"
 )
 
@@ -60,11 +61,11 @@ func sendBatches[T any](w batchWriter, items []T, options []WriteOption) (BatchR
 		err = w.flush()
 	}
 	failures := w.result.Failures
-	sort.Slice(failures, func(a, b int) bool { return failures[a].Index < failures[b].Index })
+	slices.SortFunc(failures, func(a, b ItemFailure) int { return cmp.Compare(a.Index, b.Index) })
 	if err == nil && len(failures) > 0 {
 		err = batchError(failures, len(items))
 	}
-	if failure := (*Error)(nil); errors.As(err, &failure) {
+	if failure, ok := errors.AsType[*Error](err); ok {
 		failure.RequestID = requestID
 	}
 	return w.result, err
@@ -152,10 +153,7 @@ func (w *batchWriter) flush() error {
 
 func (w *batchWriter) account(rows []batchRow) {
 	for n, row := range rows {
-		index, code := w.indexes[n], row.Code
-		if code == "" {
-			code = strings.ToUpper(row.ErrorType)
-		}
+		index, code := w.indexes[n], cmp.Or(row.Code, strings.ToUpper(row.ErrorType))
 		switch {
 		case row.Status != "error" && row.Status != "rejected":
 			w.result.IDs[index] = row.ID

@@ -3,6 +3,7 @@ package waggle
 import (
 	"context"
 	"encoding/json"
+	"iter"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -154,7 +155,7 @@ func (c *Client) PageDocuments(ctx context.Context, collection string, options D
 }
 
 // ListDocuments iterates over all matching documents without their texts, as [Client.Scroll] does over points.
-func (c *Client) ListDocuments(ctx context.Context, collection string, options DocumentPageOptions) func(yield func(StoredDocument, error) bool) {
+func (c *Client) ListDocuments(ctx context.Context, collection string, options DocumentPageOptions) iter.Seq2[StoredDocument, error] {
 	return func(yield func(StoredDocument, error) bool) {
 		for next := options; ; {
 			page, err := c.PageDocuments(ctx, collection, next)

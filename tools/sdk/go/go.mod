@@ -1,3 +1,3 @@
 module waggle.example/waggle
 
-go 1.19
+go 1.27

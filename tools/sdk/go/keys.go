@@ -109,8 +109,7 @@ func (c *Client) RevokeKey(ctx context.Context, keyID string) error {
 		_, err = c.write(ctx, call{method: http.MethodDelete, target: "/auth/keys/" + segment}, nil)
 	}
 	// An attempt whose response was lost has revoked it.
-	var failure *Error
-	if errors.As(err, &failure) && failure.OutcomeUnknown && failure.Code == "KEY_NOT_FOUND" {
+	if failure, ok := errors.AsType[*Error](err); ok && failure.OutcomeUnknown && failure.Code == "KEY_NOT_FOUND" {
 		return nil
 	}
 	return err

@@ -3,7 +3,6 @@ package waggle
 import (
 	"crypto/rand"
 	"crypto/tls"
-	"encoding/hex"
 	"fmt"
 	"regexp"
 	"strconv"
@@ -130,11 +129,7 @@ type WriteOption func(*writeSettings)
 func WithRequestID(id string) WriteOption { return func(s *writeSettings) { s.requestID = id } }
 
 func requestIDOf(options []WriteOption) (string, error) {
-	var random [16]byte
-	if _, err := rand.Read(random[:]); err != nil {
-		return "", fmt.Errorf("waggle: drawing a request id: %w", err)
-	}
-	s := writeSettings{hex.EncodeToString(random[:])}
+	s := writeSettings{rand.Text()}
 	for _, option := range options {
 		option(&s)
 	}

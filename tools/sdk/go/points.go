@@ -2,6 +2,7 @@ package waggle
 
 import (
 	"context"
+	"iter"
 	"net/url"
 	"strconv"
 )
@@ -147,10 +148,9 @@ func (c *Client) Page(ctx context.Context, collection string, options PageOption
 }
 
 // Scroll iterates over all matching points, and reads a page at a time. An error is the last thing that it yields.
-// Since Go 1.23 you can range over the result:
 //
 //	for point, err := range client.Scroll(ctx, "products", waggle.PageOptions{}) {
-func (c *Client) Scroll(ctx context.Context, collection string, options PageOptions) func(yield func(StoredPoint, error) bool) {
+func (c *Client) Scroll(ctx context.Context, collection string, options PageOptions) iter.Seq2[StoredPoint, error] {
 	return func(yield func(StoredPoint, error) bool) {
 		for next := options; ; {
 			page, err := c.Page(ctx, collection, next)

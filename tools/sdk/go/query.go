@@ -92,10 +92,7 @@ func (c *Client) SearchBatch(ctx context.Context, collection string, queries []Q
 	results := make([]*SearchResult, len(queries))
 	var failures []ItemFailure
 	for start := 0; start < len(queries); start += maxBatchQueries {
-		batch := queries[start:]
-		if len(batch) > maxBatchQueries {
-			batch = batch[:maxBatchQueries]
-		}
+		batch := queries[start:min(start+maxBatchQueries, len(queries))]
 		response, err := c.send(ctx, postItems(path+"/query/batch", map[string]any{"queries": batch}, ""))
 		body, err := readBatch(response, err, len(batch))
 		if err != nil {
@@ -103,7 +100,7 @@ func (c *Client) SearchBatch(ctx context.Context, collection string, queries []Q
 		}
 		for n, row := range body.Results {
 			if row.Status == "ok" {
-				results[start+n] = Ptr(searchResult(row.Results, response))
+				results[start+n] = new(searchResult(row.Results, response))
 			} else {
 				failures = append(failures, ItemFailure{start + n, row.Code, row.Error})
 			}

@@ -81,4 +81,6 @@ type Payload = map[string]any
 type Filter = map[string]any
 
 // Ptr returns a pointer to value, for the optional fields whose zero has a meaning.
-func Ptr[T any](value T) *T { return &value }
+//
+//go:fix inline
+func Ptr[T any](value T) *T { return new(value) }

@@ -39,10 +39,9 @@ func runOnDocuments(ctx context.Context, client *waggle.Client, s step, write []
 	case "list_documents":
 		documents, failure := []waggle.StoredDocument{}, error(nil)
 		paging.Limit = args.PageSize
-		client.ListDocuments(ctx, args.Collection, paging)(func(document waggle.StoredDocument, err error) bool {
+		for document, err := range client.ListDocuments(ctx, args.Collection, paging) {
 			documents, failure = append(documents, document), err
-			return true
-		})
+		}
 		return documents, failure
 	case "delete_document":
 		return nil, client.DeleteDocument(ctx, args.Collection, args.ID, write...)

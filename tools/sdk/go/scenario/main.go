@@ -109,10 +109,9 @@ func run(ctx context.Context, client *waggle.Client, s step, args arguments) (an
 	case "scroll":
 		points, failure := []waggle.StoredPoint{}, error(nil)
 		paging.Limit = args.PageSize
-		client.Scroll(ctx, args.Collection, paging)(func(point waggle.StoredPoint, err error) bool {
+		for point, err := range client.Scroll(ctx, args.Collection, paging) {
 			points, failure = append(points, point), err
-			return true
-		})
+		}
 		return points, failure
 	case "search_batch":
 		return client.SearchBatch(ctx, args.Collection, mapped(args.Queries, queryOptions.native))

@@ -112,7 +112,7 @@ function describe(error: unknown): Members {
   if (error instanceof TypeError) return { kind: "Argument", message: error.message };
   if (!(error instanceof WaggleError)) throw error;
   const retryAfter = error.retryAfterMs === null ? null : error.retryAfterMs / 1000;
-  const members = Object.fromEntries(Object.entries(error)) as Members;
+  const members = Object.fromEntries<unknown>(Object.entries(error));
   return { ...members, kind: error.name.replace(/Error$/, ""), message: error.message, retryAfter };
 }
 

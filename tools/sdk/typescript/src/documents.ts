@@ -69,7 +69,8 @@ export class Documents {
   ): Promise<models.DocumentPage> {
     const { cursor, limit = 100, source, status } = options;
     const target = withParams(`${this.#path}/documents`, { cursor, limit, source, status });
-    const page = read<models.DocumentPage>(await this.send({ method: "GET", target }), "documents");
+    const response = await this.send({ method: "GET", target });
+    const page = read<{ documents: models.StoredDocument[]; nextCursor?: string | null }>(response, "documents");
     return { documents: page.documents, nextCursor: page.nextCursor ?? null };
   }
 

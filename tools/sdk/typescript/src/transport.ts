@@ -173,8 +173,7 @@ async function attempt(url: string, init: RequestInit, timeoutMs: number, signal
   signal?.addEventListener("abort", abort);
   try {
     const response = await fetch(url, { ...init, signal: controller.signal });
-    const bytes = new Uint8Array(await response.arrayBuffer());
-    return new RawResponse(response.status, Object.fromEntries(response.headers), bytes);
+    return new RawResponse(response.status, Object.fromEntries(response.headers), await response.bytes());
   } finally {
     clearTimeout(timer);
     signal?.removeEventListener("abort", abort);

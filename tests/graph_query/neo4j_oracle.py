@@ -4,7 +4,6 @@ import contextlib
 import importlib.util
 import socket
 import struct
-import subprocess
 import tempfile
 from pathlib import Path
 
@@ -16,7 +15,7 @@ from packstream_values import Structure, pack, unpack_all
 from ports import free_port
 
 APOC = "org.neo4j.procedure:apoc-core:5.26.0:jar:core"
-COPY_JAR = "org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy"
+COPY_JAR = "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy"
 HELLO, RESET, RUN, PULL, RECORD, FAILURE = "\x01", "\x0f", "\x10", "\x3f", "\x71", "\x7f"
 
 
@@ -78,10 +77,10 @@ def _server_module():
 def running_neo4j():
     """Yields the port of its Bolt listener."""
     with tempfile.TemporaryDirectory() as home:
-        fetch = ["mvn", "--batch-mode", "--quiet", "--strict-checksums", COPY_JAR, f"-Dartifact={APOC}"]
-        subprocess.run([*fetch, "-DoutputDirectory=plugins"], cwd=home, check=True, timeout=600)
+        module = _server_module()
+        module.maven(home, COPY_JAR, f"-Dartifact={APOC}", "-DoutputDirectory=plugins")
         settings = {"dbms.security.procedures.unrestricted": "apoc.*"}
-        server = _server_module().Neo4jServer(Path(home), free_port(), 64, settings)
+        server = module.Neo4jServer(Path(home), free_port(), 64, settings)
         try:
             server.wait_until_started()
             yield server.port

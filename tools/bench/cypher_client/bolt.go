@@ -4,16 +4,16 @@ import (
 	"context"
 	"net/url"
 
-	"github.com/neo4j/neo4j-go-driver/v5/neo4j"
-	"github.com/neo4j/neo4j-go-driver/v5/neo4j/config"
-	"github.com/neo4j/neo4j-go-driver/v5/neo4j/notifications"
+	"github.com/neo4j/neo4j-go-driver/v6/neo4j"
+	"github.com/neo4j/neo4j-go-driver/v6/neo4j/config"
+	"github.com/neo4j/neo4j-go-driver/v6/neo4j/notifications"
 )
 
 // Concurrent writes can deadlock in Neo4j. A retry counts as time of the same operation.
 const attempts = 5
 
 type boltConnection struct {
-	session neo4j.SessionWithContext
+	session neo4j.Session
 }
 
 // connectBolt follows the driver's advice for throughput: a named database, and no notifications.
@@ -22,7 +22,7 @@ func connectBolt(address *url.URL, key string) (connection, error) {
 	if key != "" {
 		auth = neo4j.BasicAuth("neo4j", key, "")
 	}
-	driver, err := neo4j.NewDriverWithContext(address.String(), auth, func(settings *config.Config) {
+	driver, err := neo4j.NewDriver(address.String(), auth, func(settings *config.Config) {
 		settings.TelemetryDisabled = true
 		settings.NotificationsMinSeverity = notifications.DisabledLevel
 	})

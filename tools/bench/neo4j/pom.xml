@@ -5,6 +5,26 @@
   <artifactId>neo4j-server</artifactId>
   <version>1</version>
   <packaging>pom</packaging>
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.7.0</version>
+        <executions>
+          <execution>
+            <goals><goal>enforce</goal></goals>
+            <configuration>
+              <rules>
+                <requireJavaVersion><version>25</version></requireJavaVersion>
+                <requireMavenVersion><version>3.10</version></requireMavenVersion>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+  <!-- Neo4j 5 is also the tests' reference for Cypher: it is the release that a node names in dbms.components. -->
   <dependencies>
     <dependency>
       <groupId>org.neo4j</groupId>

@@ -99,10 +99,12 @@ def worker(core: int, *command: str, **environment: str) -> Iterator[subprocess.
 @cache
 def cypher_client() -> str:
     program = f"{ROOT}/build/cypher_client/cypher_client"
+    sys.path.append(str(ROOT))
+    go = importlib.import_module("tools.lint.toolchains").go()
     subprocess.run(
         ["go", "build", "-buildvcs=false", "-o", program],
         cwd=f"{ROOT}/tools/bench/cypher_client",
-        env={**os.environ, "GOTOOLCHAIN": "local", "GOWORK": "off", "CGO_ENABLED": "0"},
+        env={**os.environ, **go.environment},
         check=True,
     )
     return program

@@ -1,6 +1,7 @@
 """Neo4j Community as a server on core 0, from the jars that tools/bench/neo4j/pom.xml names."""
 
 import hashlib
+import importlib
 import os
 import re
 import shutil
@@ -11,9 +12,11 @@ import time
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[3]
+sys.path.append(str(ROOT))
+toolchains = importlib.import_module("tools.lint.toolchains")
 POM = ROOT / "tools/bench/neo4j/pom.xml"
 VERSION = re.findall(r"<version>(.*)</version>", POM.read_text())[-1]
-COPY_JARS = "org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy-dependencies"
+COPY_JARS = "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies"
 HEAP_MIB = int(os.environ.get("BENCH_NEO4J_HEAP_MIB", "384"))
 START_SECONDS = 400
 # The options of its distribution that bear on speed. AlwaysPreTouch is left out: it would only add resident memory.
@@ -43,15 +46,20 @@ SETTINGS = {
 COMPILER_THREADS, COLLECTOR_THREADS = ("C1 Compiler", "C2 Compiler"), ("GC Thread", "G1 ", "VM Thread")
 
 
+def maven(directory: str, *arguments: str) -> None:
+    command = ["mvn", "--batch-mode", "--quiet", "--strict-checksums", *arguments]
+    environment = {**os.environ, **toolchains.maven().environment}
+    subprocess.run(command, cwd=directory, env=environment, stdout=sys.stderr, check=True, timeout=900)
+
+
 def jars() -> Path:
     """The first call downloads them."""
     directory = ROOT / "build/neo4j" / hashlib.sha256(POM.read_bytes()).hexdigest()[:12]
     if not directory.exists():
         directory.parent.mkdir(parents=True, exist_ok=True)
         with tempfile.TemporaryDirectory(dir=directory.parent) as scratch:
-            maven = ["mvn", "--batch-mode", "--quiet", "--strict-checksums", "--file", shutil.copy(POM, scratch)]
-            options = ["-DincludeScope=runtime", f"-DoutputDirectory={scratch}/lib"]
-            subprocess.run([*maven, COPY_JARS, *options], stdout=sys.stderr, check=True, timeout=900)
+            shutil.copy(POM, scratch)
+            maven(scratch, "validate", COPY_JARS, "-DincludeScope=runtime", f"-DoutputDirectory={scratch}/lib")
             Path(scratch, "lib").rename(directory)
     return directory
 
@@ -64,7 +72,7 @@ def java(home: Path, settings: dict[str, str], heap_mib: int = HEAP_MIB) -> list
     # With a file of hosts, the JVM asks no name server.
     (home / "hosts").write_text(f"127.0.0.1 localhost {os.uname().nodename}\n")
     options = [f"-Xms{heap_mib}m", f"-Xmx{heap_mib}m", f"-Djdk.net.hosts.file={home}/hosts", *JVM_OPTIONS]
-    return ["taskset", "-c", "0", "java", *options, "-cp", f"{jars()}/*:{home}/plugins/*"]
+    return ["taskset", "-c", "0", toolchains.java().program, *options, "-cp", f"{jars()}/*:{home}/plugins/*"]
 
 
 def import_offline(home: Path, people: Path, relationships: Path) -> float:

@@ -6,13 +6,13 @@ import subprocess
 from bolt_nodes import bolt_listener, bolt_port
 from identity_world import IdentityWorld
 from node import REPOSITORY
-from npm_packages import installed
+from npm_packages import installed, node_js
 
 SCRIPT = pathlib.Path(__file__).resolve().parent / "javascript"
 
 
 def run_node(*arguments, cwd):
-    done = subprocess.run(["node", *arguments], cwd=cwd, capture_output=True, text=True, timeout=500, check=False)
+    done = subprocess.run([node_js(), *arguments], cwd=cwd, capture_output=True, text=True, timeout=500, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
     return done.stdout
 

@@ -15,6 +15,7 @@ import pytest
 
 from client import Client, Disconnected
 from spread_collections import make_spread
+from tools.lint import toolchains
 
 pytestmark = pytest.mark.full
 KEYS = ["a", "b", "c", "d"]
@@ -23,9 +24,8 @@ KEYS = ["a", "b", "c", "d"]
 @pytest.fixture(scope="module")
 def porcupine(tmp_path_factory):
     program = tmp_path_factory.mktemp("porcupine") / "porcupine"
-    subprocess.run(
-        ["go", "build", "-buildvcs=false", "-o", program], cwd=Path(__file__).parent / "porcupine", check=True
-    )
+    built = toolchains.go().run(Path(__file__).parent / "porcupine", "go", "build", "-buildvcs=false", "-o", program)
+    assert built.returncode == 0, built.stderr
     return program
 
 

@@ -11,7 +11,7 @@ import numpy as np
 from cluster_nodes import Cluster
 from identity_world import NO_BLOCKS, IdentityWorld
 from mock_hub import bearer
-from npm_packages import installed
+from npm_packages import installed, node_js
 
 HERE = pathlib.Path(__file__).resolve().parent
 SCREENSHOTS = HERE.parents[1] / "build" / "console-screenshots"
@@ -36,7 +36,7 @@ def browse(scenario, node, **given):
     chromium = next(filter(None, map(shutil.which, ("chromium-headless-shell", "chromium"))), "")
     assert chromium, "install chromium-headless-shell"
     done = subprocess.run(
-        ["node", "run.mjs", *scenario.split(".")],
+        [node_js(), "run.mjs", *scenario.split(".")],
         input=json.dumps({"chromium": chromium, "url": f"http://127.0.0.1:{node.port}", **given}),
         cwd=installed(HERE / "browser"),
         env={**os.environ, "TZ": "UTC"},

@@ -6,7 +6,7 @@ import pytest
 
 from console_world import HERE, MULTI_TENANT
 from node import REPOSITORY
-from npm_packages import installed
+from npm_packages import installed, node_js
 
 SOURCES = REPOSITORY / "net" / "console"
 TYPES = {".html": "text/html", ".js": "text/javascript", ".css": "text/css", ".svg": "image/svg+xml"}
@@ -39,7 +39,7 @@ def test_every_file_is_served_without_a_key(make_node, settings):
 
 
 def lint(program, *arguments):
-    command = ["node", installed(HERE / "linters") / "node_modules" / program, *arguments]
+    command = [node_js(), installed(HERE / "linters") / "node_modules" / program, *arguments]
     done = subprocess.run(command, cwd=REPOSITORY, capture_output=True, text=True, timeout=500, check=False)
     assert (done.returncode, done.stdout + done.stderr) == (0, "")
 

@@ -5,7 +5,7 @@ import subprocess
 
 import pytest
 
-from npm_packages import installed
+from npm_packages import installed, node_js
 
 METHODS = {"get", "post", "put", "patch", "delete"}
 
@@ -53,6 +53,6 @@ def test_the_page_lists_every_route(node):
 def test_a_public_linter_finds_nothing(node, tmp_path):
     document = tmp_path / "openapi.json"
     document.write_text(node.client().get("/openapi.json").text)
-    done = subprocess.run(["node", "lint.mjs", document], cwd=installed(pathlib.Path(__file__).resolve().parent / "linter"),
+    done = subprocess.run([node_js(), "lint.mjs", document], cwd=installed(pathlib.Path(__file__).resolve().parent / "linter"),
                           capture_output=True, text=True, timeout=120)
     assert done.returncode == 0 and done.stdout == "", done.stdout + done.stderr

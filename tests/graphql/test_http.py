@@ -10,7 +10,7 @@ import urllib.parse
 import pytest
 
 from graphql_client import ask, data, fill
-from npm_packages import installed
+from npm_packages import installed, node_js
 
 HERE = pathlib.Path(__file__).resolve().parent
 JSON, GRAPHQL = "application/json", "application/graphql-response+json"
@@ -123,13 +123,13 @@ def test_the_pages_script_is_one(make_node, tmp_path):
     page = make_node(settings={"graphql.graphiql": "true"}).start().client().get("/graphiql").text
     script = tmp_path / "page.mjs"
     script.write_text(re.search(r"<script>(.*?)</script>", page, re.S)[1])
-    subprocess.run(["node", "--check", script], check=True, timeout=60)
+    subprocess.run([node_js(), "--check", script], check=True, timeout=60)
 
 
 def test_the_audits_of_graphql_http(node):
     """Every MUST, SHOULD and MAY."""
     place = installed(HERE / "audit")
-    done = subprocess.run(["node", "audit.js", f"http://127.0.0.1:{node.port}/graphql"], cwd=place, check=True, timeout=120, capture_output=True)
+    done = subprocess.run([node_js(), "audit.js", f"http://127.0.0.1:{node.port}/graphql"], cwd=place, check=True, timeout=120, capture_output=True)
     found = json.loads(done.stdout)
     assert len(found) > 50
     assert [audit for audit in found if audit["status"] != "ok"] == []

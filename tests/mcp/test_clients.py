@@ -7,7 +7,7 @@ import subprocess
 import pytest
 
 from node import REPOSITORY, built
-from npm_packages import installed
+from npm_packages import installed, node_js
 
 SCRIPTS = REPOSITORY / "tests" / "mcp" / "clients"
 
@@ -35,8 +35,7 @@ def packages():
 
 
 def run(*arguments, cwd, **environment):
-    node_js = next(packages().glob("node-linux-*/bin/node"))
-    return subprocess.run([node_js, *map(str, arguments)], cwd=cwd, capture_output=True, text=True, timeout=120,
+    return subprocess.run([node_js(), *map(str, arguments)], cwd=cwd, capture_output=True, text=True, timeout=120,
                           env={**os.environ, **environment})
 
 

@@ -6,7 +6,7 @@ import subprocess
 
 from cluster_world import World
 from mock_hub import MockHub
-from npm_packages import installed
+from npm_packages import installed, node_js
 
 SCRIPT = pathlib.Path(__file__).resolve().parent / "browser"
 
@@ -14,7 +14,7 @@ SCRIPT = pathlib.Path(__file__).resolve().parent / "browser"
 def visit(kind, node, *keys):
     chromium = next(filter(None, map(shutil.which, ("chromium-headless-shell", "chromium"))), "")
     assert chromium, "install chromium-headless-shell"
-    done = subprocess.run(["node", "visit.mjs", kind, f"http://127.0.0.1:{node.port}", *keys], cwd=installed(SCRIPT),
+    done = subprocess.run([node_js(), "visit.mjs", kind, f"http://127.0.0.1:{node.port}", *keys], cwd=installed(SCRIPT),
                           env={**os.environ, "CHROMIUM": chromium}, capture_output=True, text=True, timeout=120)
     assert done.returncode == 0, done.stdout + done.stderr
 

@@ -4,7 +4,7 @@ import subprocess
 
 import pytest
 
-from npm_packages import installed
+from npm_packages import installed, node_js
 from ports import free_port
 
 SCRIPT = pathlib.Path(__file__).resolve().parent / "client"
@@ -16,7 +16,7 @@ def client_directory():
 
 
 def run(directory, *arguments):
-    done = subprocess.run(["node", "session.mjs", *arguments], cwd=directory, capture_output=True, text=True, timeout=120)
+    done = subprocess.run([node_js(), "session.mjs", *arguments], cwd=directory, capture_output=True, text=True, timeout=120)
     assert done.returncode == 0, done.stdout + done.stderr
     assert done.stdout.count(": ok\n") == 12
 

@@ -86,23 +86,22 @@ def install_python(directory):
 def built_typescript():
     def build(sources):
         (sources / "node_modules").symlink_to(npm_packages.installed(SOURCES / "typescript") / "node_modules")
-        run(sources, "npm", "pack")
+        run(sources, "npm", "pack", **toolchains.node_js().environment)
         # The README's example is compiled too, against the declarations that the package exports.
         (sources / "scenario" / "example.ts").write_text(readme_block("typescript", "js"))
-        run(sources, "node", "node_modules/typescript/bin/tsc", "-p", "scenario")
+        run(sources, npm_packages.node_js(), "node_modules/typescript/bin/tsc", "-p", "scenario")
 
     return built("typescript", build)
 
 
 def install_typescript(directory):
-    package = built_typescript()
+    package, environment = built_typescript(), toolchains.node_js().environment
     (directory / "package.json").write_text('{"type": "module"}')
-    run(directory, "npm", "install", "--offline", "--no-audit", "--no-fund", *package.glob("*.tgz"))
+    run(directory, "npm", "install", "--offline", "--no-audit", "--no-fund", *package.glob("*.tgz"), **environment)
     shutil.copy(package / "dist-scenario" / "scenario.js", directory)
     (directory / "example.js").write_text(readme_block("typescript", "js"))
-    return Project(
-        "typescript", directory, ["node", "scenario.js"], ["node", "example.js"], readme_block("typescript", "text")
-    )
+    output = readme_block("typescript", "text")
+    return Project("typescript", directory, ["node", "scenario.js"], ["node", "example.js"], output, environment)
 
 
 def install_go(directory):

@@ -6,6 +6,7 @@ import textwrap
 import pytest
 
 from node import REPOSITORY
+from npm_packages import node_js
 from sdk_packages import SOURCES, built_typescript, run
 from tools.lint.python_tools import python_tool
 
@@ -112,7 +113,7 @@ def test_typescript_tells_cyphers_floats_from_integers(typescript_sdk, node):
 
 def test_typescript_passes_eslint():
     # The cache lies in the built copy, which is replaced when any source changes.
-    eslint = ["node", "node_modules/eslint/bin/eslint.js", "--cache", "--max-warnings=0"]
+    eslint = [node_js(), "node_modules/eslint/bin/eslint.js", "--cache", "--max-warnings=0"]
     assert run(built_typescript(), *eslint, "src", "scenario") == ""
 
 

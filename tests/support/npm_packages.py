@@ -1,10 +1,17 @@
 """Programs of npm that tests drive a node with: exactly those of a lock file, installed once into the build directory."""
 import fcntl
 import hashlib
+import os
 import shutil
 import subprocess
 
 from node import REPOSITORY
+from tools.lint import toolchains
+
+
+def node_js():
+    """The program that runs their scripts."""
+    return toolchains.node_js().program
 
 
 def installed(folder):
@@ -21,6 +28,7 @@ def installed(folder):
             if not there.exists() or there.read_bytes() != file.read_bytes():  # somebody may be running it
                 shutil.copy(file, there)
         if not (directory / "whole").exists():
-            subprocess.run(["npm", "ci", "--ignore-scripts", "--prefer-offline", "--no-audit", "--no-fund"], cwd=directory, check=True, timeout=600)
+            subprocess.run(["npm", "ci", "--ignore-scripts", "--prefer-offline", "--no-audit", "--no-fund"], cwd=directory,
+                           env={**os.environ, **toolchains.node_js().environment}, check=True, timeout=600)
             (directory / "whole").touch()
     return directory

@@ -32,6 +32,7 @@ export function pointsPage(context, collection) {
   /**
    * @param {typeof start} next
    * @param {typeof earlier} before
+   * @returns {Promise<void>}
    */
   const turnTo = (next, before) => {
     [start, earlier] = [next, before];

@@ -1,10 +1,10 @@
-"""What Qdrant's JavaScript client can send, read from the TypeScript declarations that it ships."""
+"""What Qdrant's JavaScript client 1.18 can send, read from the TypeScript declarations that it ships."""
 
 import collections
 import pathlib
 import re
 
-DECLARATIONS = "node_modules/@qdrant/js-client-rest/dist/types/openapi/generated_schema.d.ts"
+DECLARATIONS = "node_modules/client-1-18/dist/types/openapi/generated_schema.d.ts"
 Operation = collections.namedtuple("Operation", "method path parameters types")
 
 

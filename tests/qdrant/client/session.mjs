@@ -1,11 +1,13 @@
 // A day of Qdrant's own JavaScript client, unmodified, against one node: node session.mjs URL PREFIX
 import assert from 'node:assert/strict';
 import {QdrantClient} from '@qdrant/js-client-rest';
+import {QdrantClient as OlderClient} from 'client-1-18';
 
 const [url, prefix] = process.argv.slice(2);
 const warnings = [];
 console.warn = (text) => warnings.push(text);
 const client = new QdrantClient({url, prefix});
+const older = new OlderClient({url, prefix});
 const name = 'bees';
 const uuid = '98a9a4b1-4ef2-46fb-8315-a97d874fe1d7';
 const completed = (answer) => {
@@ -25,7 +27,8 @@ const refused = (promise, status, sentence) =>
 const steps = {
     async service() {
         const {version} = await client.versionInfo();
-        assert.match(version, /^1\.18\.\d+$/);
+        assert.match(version, /^1\.20\.\d+$/);
+        assert.match((await older.versionInfo()).version, /^1\.18\.\d+$/);
         const {data} = await client.api().telemetry({});
         assert.equal(data.status, 'ok');
         assert.equal(data.result.app.name, 'qdrant');
@@ -101,12 +104,12 @@ const steps = {
     async search() {
         const vector = [0.2, 0.1, 0.9, 0.7];
         const filter = {should: [{key: 'city', match: {value: 'London'}}]};
-        const found = await client.search(name, {vector, limit: 3});
+        const found = await older.search(name, {vector, limit: 3});
         assert.deepEqual(ids(found), [4, 1, 3]);
         assert.ok(Math.abs(found[0].score - 1.362) < 1e-5);
         assert.deepEqual(Object.keys(found[0]).sort(), ['id', 'payload', 'score', 'version']);
-        assert.equal((await client.search(name, {vector, limit: 3, filter})).length, 2);
-        const [plain, shown] = await client.searchBatch(name, {searches: [{vector, limit: 1}, {vector, limit: 2, with_payload: true}]});
+        assert.equal((await older.search(name, {vector, limit: 3, filter})).length, 2);
+        const [plain, shown] = await older.searchBatch(name, {searches: [{vector, limit: 1}, {vector, limit: 2, with_payload: true}]});
         assert.deepEqual([plain.length, shown.length], [1, 2]);
         const near = await client.query(name, {query: {nearest: vector}, limit: 3, filter, with_payload: true, with_vector: true});
         assert.deepEqual(ids(near.points), [4, 2]);
@@ -116,7 +119,7 @@ const steps = {
         assert.deepEqual(lists.map((one) => one.points.length), [2, 2]);
         const fused = await client.query(name, {prefetch: [{query: vector, limit: 2}, {query: 3, limit: 2}], query: {fusion: 'rrf'}});
         assert.ok(fused.points.length >= 2);
-        const liked = await client.recommend(name, {positive: [4], negative: [2], limit: 2});
+        const liked = await older.recommend(name, {positive: [4], negative: [2], limit: 2});
         assert.equal(liked.length, 2);
         const {groups} = await client.queryGroups(name, {query: vector, group_by: 'city', group_size: 1, limit: 2});
         assert.deepEqual(groups.map((g) => [g.id, ids(g.hits)]), [['London', [4]], ['Moscow', [4]]]);
@@ -149,7 +152,7 @@ const steps = {
 
     async changes() {
         completed(await client.updateVectors(name, {points: [{id: 11, vector: [9, 0, 0, 0]}]}));
-        assert.deepEqual(ids(await client.search(name, {vector: [1, 0, 0, 0], limit: 1})), [11]);
+        assert.deepEqual(ids(await older.search(name, {vector: [1, 0, 0, 0], limit: 1})), [11]);
         const done = await client.batchUpdate(name, {
             operations: [
                 {upsert: {points: [{id: 12, vector: [1, 1, 1, 1]}]}},

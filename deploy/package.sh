@@ -32,7 +32,7 @@ print_seconds() {
 # A release sets RELEASE_VERSION instead.
 print_version() {
   local version
-  version=$(meson introspect --projectinfo "$BUILD" | python3 -c 'import json, sys; print(json.load(sys.stdin)["version"])')
+  version=$(meson introspect --projectinfo "$BUILD" | /usr/bin/python3 -c 'import json, sys; print(json.load(sys.stdin)["version"])')
   [[ ! -e .git ]] || version+=+git$(date -u -d "@$(print_seconds)" +%Y%m%d%H%M%S).$(git rev-parse --short HEAD)
   echo "${RELEASE_VERSION:-$version}"
 }

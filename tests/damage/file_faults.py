@@ -17,7 +17,7 @@ FILES = {
     "hints": [
         "*/*.copy",
         *(f"*/kv/{name}" for name in ("OPTIONS-*", "IDENTITY", "SYNCED")),
-        *(f"_node/{name}" for name in ("format_version", "damage_reports", "known_peers.json")),
+        *(f"_node/{name}" for name in ("format_version", "damage_reports", "known_peers.json", "hub_protocol")),
     ],
     **SHARED_STORE,
     **TENANT_STORE,

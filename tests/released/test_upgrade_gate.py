@@ -68,7 +68,7 @@ def test_new_formats_begin_with_finalization(upgraded):
     upgraded.compact()
     write_with_a_request_id(upgraded.tenants()[0][1], "finalized")
     upgraded.node.kill9()
-    assert unreadable_by_0_3(upgraded.node) == {("log entry", 12), ("meta K", 12), ("meta C", 7)}
+    assert unreadable_by_0_3(upgraded.node) == {("log entry", 12), ("meta K", 12), ("meta C", 7), ("meta u", 9)}
 
 
 @archives("8520bde/encrypted", "2975cec/encrypted")

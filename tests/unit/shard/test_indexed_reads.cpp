@@ -70,7 +70,9 @@ void read_in_every_way(const shard_view& view, const filter& accept) {
 TEST_CASE("indexed reads: only new payloads are parsed, and only matches are visited") {
   for (const bool declared : {true, false})
     for (const bool sealed : {false, true}) {
-      chunk_shard shard(3000, declared ? std::vector<declared_index>{{"doc"}} : std::vector<declared_index>());
+      std::vector<declared_index> indexes;
+      if (declared) indexes.push_back({"doc"});
+      chunk_shard shard(3000, indexes);
       if (sealed) shard.seal();
       for (std::size_t n = 3000; n < 3500; ++n) shard.put(n);
       auto parsed = payloads_parsed();

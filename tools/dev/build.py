@@ -94,5 +94,5 @@ TSAN = BuildTree(ROOT / "build/tsan", [*_SANITIZED, "-Db_sanitize=thread", "-Dcp
 FUZZ = BuildTree(
     ROOT / "build/fuzz",
     [*_SANITIZED, "-Db_sanitize=address,undefined", "-Dfuzzers=true"],
-    {"CC": "ccache clang", "CXX": "ccache clang++"},
+    {"CC": "ccache clang-22", "CXX": "ccache clang++-22"},
 )

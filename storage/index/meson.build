@@ -1,10 +1,10 @@
 # The kernels keep vectors in arrays, which SVE forbids, so arm64 has NEON alone. On x86-64, later versions of Highway
-# are held to the targets of version 1.0, for which the kernels are tuned.
-hwy_args = []
+# and of GCC are held to the targets that version 1.0 has with GCC 12, for which the kernels are tuned.
+hwy_args = ['-DHWY_BROKEN_EMU128=1']
 if host_machine.cpu_family() != 'x86_64'
   hwy_args = ['-DHWY_COMPILE_ONLY_STATIC']
 elif hwy_dep.version().version_compare('>=1.1')
-  hwy_args = ['-DHWY_BROKEN_EMU128=1', '-DHWY_DISABLED_TARGETS=(HWY_SSE2|HWY_AVX3_DL|HWY_AVX3_ZEN4|HWY_AVX3_SPR)']
+  hwy_args += ['-DHWY_DISABLED_TARGETS=(HWY_SSE2|HWY_AVX3_DL|HWY_AVX3_ZEN4|HWY_AVX3_SPR)']
 endif
 # No unity build here: the search loops are tuned to the inlining that each file gets by itself.
 index_lib = static_library('waggle_index',

@@ -69,7 +69,11 @@ bool is_among(const json_value& names, std::string_view name) {
 
 void write_parameter(json_writer& w, std::string_view name, std::string_view in, bool required, std::string_view type, std::string_view example) {
   w.begin_object().member("name", name).member("in", in).member("required", required).member_raw("schema", type);
-  if (!example.empty()) w.member("example", example);
+  json_parser of_type;
+  const auto kind = (*of_type.parse(type))["type"];
+  const bool is_text = !kind.is_string() || kind.as_string() == "string";
+  if (!example.empty() && is_text) w.member("example", example);
+  if (!example.empty() && !is_text) w.member_raw("example", example);
   w.end_object();
 }
 

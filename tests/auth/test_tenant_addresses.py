@@ -92,4 +92,4 @@ def test_the_command_line(world):
     assert run(world, *command, "--block", "10.7.7.7") == (0, {**lists, "blocklist": ["10.7.7.7"]})
     assert run(world, *command, "--clear", "--allow", "::1") == (0, {**lists, "allowlist": ["::1"], "blocklist": []})
     assert run(world, *command, "--clear")[1]["allowlist"] == []
-    assert run(world, "tenant", "ip-lists", "x")[0] == 1
+    assert run(world, "tenant", "ip-lists", "x")[0] == 5  # no tenant has that name

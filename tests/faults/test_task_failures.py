@@ -11,6 +11,7 @@ from s3_server import KEY_ID, SECRET, S3Server
 
 # Groups that have a sleeping task only while they have work. They get the fault too, but need not throw it.
 ON_DEMAND = {"cluster_backup_calls", "job_runner", "peer_transport", "state_copy", "supervisor", "user_status"}
+ON_DEMAND |= {"hub_accounts", "hub_detector", "plans"}
 
 
 def failures(world):

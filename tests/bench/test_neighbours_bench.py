@@ -17,6 +17,7 @@ from node import REPOSITORY, build_dir
 # These need local accounts, an MCP session, a running job, an incremental backup or point-in-time recovery.
 NEEDS_MORE = r" /auth/|(GET|DELETE) /mcp|/hub/jobs/|/consolidate|/restore-points|/backups/schedule| /replication/"
 NEEDS_MORE += "| /files/upload"  # a multipart body; `PUT /collections/{name}/files/{id}` does the same work
+NEEDS_MORE += r"| /\.well-known/"  # an OAuth issuer
 HOSTILE = [f"cypher {name}" for name in ("cartesian product", "collected product", "unbounded paths", "large write")]
 CLIENTS = runpy.run_path(str(REPOSITORY / "tools/bench/support/flood_clients.py"))
 GOOD = b'{"success":true,"failed":0,"errors":[],"isError":false}'

@@ -35,6 +35,11 @@ if cpp.get_id() == 'gcc'
   add_global_arguments('-Wno-restrict', '-Wno-mismatched-new-delete', language: 'cpp')
   # This one reports every function that returns a reference and is given a temporary, such as a key to look up.
   add_global_arguments(cpp.get_supported_arguments('-Wno-dangling-reference'), language: 'cpp')
+  # A GCC that was built for an old glibc, as conda-forge's is, times every wait by the time of day, so a clock that
+  # steps back would prolong it. With -Wp the linter, which reads Debian's C++ library, does not take the macro.
+  if cpp.get_define('_GLIBCXX_USE_PTHREAD_COND_CLOCKWAIT', prefix: '#include <version>') == ''
+    add_global_arguments('-Wp,-D_GLIBCXX_USE_PTHREAD_COND_CLOCKWAIT=1', language: 'cpp')
+  endif
   # In a unity file GCC takes every source file for a header.
   add_global_arguments('-Wno-subobject-linkage', language: 'cpp')
   # The compiler collects garbage only above 1 GiB, which saves a tenth of its time on a unity file.

@@ -2,7 +2,6 @@
    but the machine has been suspended for as many seconds as the file CLOCK_SUSPENDED_FILE has bytes. */
 #define _GNU_SOURCE
 #include <dlfcn.h>
-#include <pthread.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <sys/time.h>
@@ -48,11 +47,4 @@ time_t time(time_t *now) {
   clock_gettime(CLOCK_REALTIME, &exact);
   if (now) *now = exact.tv_sec;
   return exact.tv_sec;
-}
-
-/* The kernel's clock is not skewed, so a deadline that is a time of day must not be either. A time since the boot is far smaller. */
-int pthread_cond_timedwait(pthread_cond_t *condition, pthread_mutex_t *mutex, const struct timespec *deadline) {
-  if (deadline->tv_sec < 500000000) return pthread_cond_clockwait(condition, mutex, CLOCK_MONOTONIC, deadline);
-  const struct timespec real = {deadline->tv_sec - skew(), deadline->tv_nsec};
-  return pthread_cond_clockwait(condition, mutex, CLOCK_REALTIME, &real);
 }

@@ -1,4 +1,7 @@
-"""Real models from the Hugging Face Hub, against sentence-transformers on PyTorch."""
+"""Real models from the Hugging Face Hub in float32, against sentence-transformers on PyTorch.
+
+test_embedder_int8.py compares int8 with float32.
+"""
 
 import fcntl
 import json
@@ -85,7 +88,7 @@ def reference():
 
 @pytest.fixture(scope="module")
 def service(tmp_path_factory):
-    with EmbedderService(tmp_path_factory.mktemp("service")) as running:
+    with EmbedderService(tmp_path_factory.mktemp("service"), "--precision", "float32") as running:
         yield running
 
 
@@ -103,7 +106,7 @@ def test_the_default_model_embeds_as_sentence_transformers_does(service, referen
 
 
 def test_so_do_the_original_weights(reference, tmp_path):
-    with EmbedderService(tmp_path, "--model", ORIGINAL, "--no-reranker") as original:
+    with EmbedderService(tmp_path, "--model", ORIGINAL, "--no-reranker", "--precision", "float32") as original:
         assert_same_vectors(original, reference[0])
 
 

@@ -53,7 +53,8 @@ def assert_embeds(vectors, texts):
 def test_health_describes_the_models(service):
     health = service.client().ok("GET", "/health")
     expected = {"model": "letters", "dimension": 16, "max_tokens": 20, "pooling": "mean", "normalized": True}
-    assert (health["embedding"], health["rerank"]) == (expected, {"model": "pairs", "max_tokens": 48})
+    assert health["embedding"] == expected | {"precision": "float32"}
+    assert health["rerank"] == {"model": "pairs", "precision": "float32", "max_tokens": 48}
 
 
 def test_concurrent_requests_get_their_own_vectors_in_order(service):
@@ -222,6 +223,10 @@ def test_batches_hold_every_input_once_and_little_padding():
     assert all(size <= 512 or len(batch) == 1 for size, batch in zip(padded, batches, strict=True))
     assert sum(padded) < 1.1 * sum(lengths)
     assert len(batches) < len(lengths) / 8
+    unpadded = batching["batches_by_length"](lengths, may_pad=False)
+    assert sorted(position for batch in unpadded for position in batch) == list(range(len(lengths)))
+    assert all(len({lengths[position] for position in batch}) == 1 for batch in unpadded)
+    assert len(unpadded) < len(lengths) / 4
 
 
 def test_a_node_searches_through_the_shipped_providers_file(service, tmp_path):

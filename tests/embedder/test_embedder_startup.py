@@ -2,6 +2,7 @@
 
 import hashlib
 import json
+import re
 import socket
 import subprocess
 import threading
@@ -161,15 +162,16 @@ class MockHub(BaseHTTPRequestHandler):
 
     def do_HEAD(self):
         self.server.paths.append(self.path)
-        answers = {}
+        answers, commits = {}, self.server.commits
         for name, (card, files) in self.server.repositories.items():
             siblings = [{"rfilename": file} for file in files]
-            about = {"id": name, "sha": self.COMMIT, "cardData": card, "siblings": siblings}
-            answers[f"/api/models/{name}/revision/main"] = about
-            answers |= {f"/{name}/resolve/{self.COMMIT}/{file}": value for file, value in files.items()}
+            for revision, commit in [("main", self.COMMIT), *([(commits[name],) * 2] if name in commits else [])]:
+                about = {"id": name, "sha": commit, "cardData": card, "siblings": siblings}
+                answers[f"/api/models/{name}/revision/{revision}"] = about
+                answers |= {f"/{name}/resolve/{commit}/{file}": value for file, value in files.items()}
         body = content(answers.get(self.path, {}))
         self.send_response(self.server.failure or (200 if self.path in answers else 404))
-        self.send_header("X-Repo-Commit", self.COMMIT)
+        self.send_header("X-Repo-Commit", next((each for each in commits.values() if each in self.path), self.COMMIT))
         self.send_header("ETag", f'"{hashlib.sha256(body).hexdigest()}"')
         self.send_header("Content-Length", str(len(body)))
         self.end_headers()
@@ -180,6 +182,7 @@ class MockHub(BaseHTTPRequestHandler):
 def hub(tmp_path):
     with ThreadingHTTPServer(("127.0.0.1", 0), MockHub) as server:
         server.paths, server.repositories, server.failure = [], {}, None
+        server.commits = {}  # An earlier commit of a repository, beside that of its main branch.
         server.variables = {
             "HF_ENDPOINT": f"http://127.0.0.1:{server.server_port}",
             "HF_HUB_CACHE": str(tmp_path / "hub"),
@@ -220,6 +223,32 @@ def test_an_onnx_copy_gets_its_originals_settings_and_restarts_without_the_hub(h
         assert bool(hub.paths) == is_first
         assert not [path for path in hub.paths if "safetensors" in path]
     assert not list(home.iterdir()), "ONNX Runtime's telemetry keeps a device id there"
+
+
+def test_the_default_models_stay_at_their_commits_and_run_offline_at_either_precision(hub):
+    program = """if True:
+        import json
+        from waggle_embedder import model_files, quantization
+        print(json.dumps([model_files.PINNED_COMMITS, quantization.processor_gains_from_int8()]))
+    """
+    hub.commits, gains = json.loads(run_python(program))
+    copy, original, reranker = hub.commits
+    card = {"library_name": "transformers.js", "base_model": original}
+    hub.repositories[copy] = (card, plain_files() | {"onnx/model.onnx": b"unused"})
+    del hub.repositories[copy][1]["model.safetensors"]
+    hub.repositories[original] = ({}, plain_files() | sentence_files())
+    hub.repositories[reranker] = ({}, plain_files())
+
+    def precisions(*options, **variables):
+        done = launch("--check", *options, **hub.variables | variables)
+        assert done.returncode == 0, done.stderr
+        return re.findall(r"precision (\w+)", done.stderr)
+
+    default, other = ("int8", "float32") if gains else ("float32", "int8")
+    assert precisions() == [default, default]
+    assert all(any(commit in path for commit in hub.commits.values()) for path in hub.paths)
+    assert precisions("--precision", other, HF_HUB_OFFLINE="1") == [other, other]
+    assert precisions("--reranker", f"{reranker}@main") == [default, "float32"]
 
 
 def test_an_unknown_model_ends_the_process(hub):

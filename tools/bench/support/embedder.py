@@ -40,14 +40,19 @@ class Embedder:
         vectors /= numpy.linalg.norm(vectors, axis=1, keepdims=True)
         return vectors
 
+    def logits(self, query: str, texts: Sequence[str]) -> list[float]:
+        results = self.post("/rerank", {"query": query, "texts": texts, "raw_scores": True})
+        return [row["score"] for row in sorted(results, key=lambda row: row["index"])]
+
     def order(self, query: str, texts: Sequence[str]) -> list[int]:
         results = self.post("/v1/rerank", {"model": self.reranker, "query": query, "documents": texts})["results"]
         return [row["index"] for row in sorted(results, key=lambda row: (-row["relevance_score"], row["index"]))]
 
 
 @contextlib.contextmanager
-def running_embedder(model: str, reranker: str | None = None) -> Iterator[Embedder]:
+def running_embedder(model: str, reranker: str | None = None, precision: str | None = None) -> Iterator[Embedder]:
     command = [PROGRAM, "--port", "0", "--model", model, *(["--reranker", reranker] if reranker else ["--no-reranker"])]
+    command += ["--precision", precision] if precision else []
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as process:
         try:
             assert process.stdout

@@ -10,13 +10,14 @@ import socket
 import sys
 from collections.abc import Callable
 from pathlib import Path
-from typing import TypeVar
+from typing import TypeVar, get_args
 
 from aiohttp import web
 
 from .errors import DownloadError, ModelError
 from .model_files import ModelFiles, locate
 from .models import Embedder, Model, Reranker
+from .quantization import Precision
 from .routes import Routes
 from .workers import Workers
 
@@ -64,6 +65,11 @@ def parse_options() -> argparse.Namespace:
     option("--model", "MODEL", "Xenova/all-MiniLM-L6-v2", str, "the embedding model")
     option("--reranker", "MODEL", "cross-encoder/ms-marco-MiniLM-L6-v2", str, "the cross-encoder")
     parser.add_argument("--no-reranker", action="store_true", help="serve embeddings only")
+    parser.add_argument(
+        "--precision",
+        choices=get_args(Precision),
+        help="of both models (default: int8 for the default models if the processor gains from it, otherwise float32)",
+    )
     option("--host", "ADDRESS", "127.0.0.1", ipaddress.ip_address, "the IP address to listen on")
     option("--port", "PORT", 15020, between(0, 65535), "the port; 0 takes any free one")
     parser.add_argument(
@@ -78,9 +84,9 @@ def parse_options() -> argparse.Namespace:
     return options
 
 
-def load(kind: Callable[[ModelFiles], Loaded], name: str) -> Loaded:
+def load(kind: Callable[[ModelFiles, Precision | None], Loaded], name: str, precision: Precision | None) -> Loaded:
     try:
-        model = kind(locate(name))
+        model = kind(locate(name), precision)
     except Exception as error:  # ONNX Runtime, safetensors and the Hub's client have no common base class.
         cause = error if isinstance(error, ModelError) else f"{type(error).__name__}: {error}"
         log.error("cannot load model '%s': %s", name, cause)
@@ -129,8 +135,8 @@ def main() -> None:
     options = parse_options()
     logging.basicConfig(format="%(asctime)s %(levelname)s %(message)s")
     log.setLevel(logging.INFO)
-    embedder = load(Embedder, options.model)
-    reranker = None if options.no_reranker else load(Reranker, options.reranker)
+    embedder = load(Embedder, options.model, options.precision)
+    reranker = None if options.no_reranker else load(Reranker, options.reranker, options.precision)
     if options.check:
         return
     workers = Workers(options.threads)

@@ -1,7 +1,8 @@
-"""Exports a BERT model from its safetensors weights to ONNX, for models that are published without an ONNX copy.
+"""Exports a BERT model from its safetensors weights to ONNX, in float32 or with 8-bit matrix products.
 
-The usual exporters trace the model with PyTorch, a download of gigabytes. BERT is a handful of ONNX Runtime's own
-fused operators, so the graph is written down directly.
+The usual exporters trace the model with PyTorch, a download of gigabytes. BERT is a handful of operators, so the graph
+is written down directly. ONNX Runtime's own quantizer would give all texts of a batch one scale, so that a vector
+would depend on its neighbours; here each token has its own.
 """
 
 from pathlib import Path
@@ -13,13 +14,19 @@ from numpy.typing import NDArray
 from onnx import TensorProto, helper, numpy_helper
 
 from .errors import ModelError
+from .quantization import Precision, quantize_weights
 
 RUNTIME_DOMAIN = "com.microsoft"
-INPUTS = ("input_ids", "token_type_ids", "attention_mask")
+# GELU is never below -0.17, so its results leave nearly all of their eight bits to positive numbers.
+GELU_DEPTH = 0.17
+GELU_ZERO_POINT = 15
 
 
 class _Graph:
-    """Each method adds nodes, and returns the name of their result."""
+    """BERT in float32. Each method adds nodes, and returns the name of their result."""
+
+    inputs: tuple[str, ...] = ("input_ids", "token_type_ids", "attention_mask")
+    gelu = "BiasGelu"
 
     def __init__(self, weights: dict[str, NDArray[Any]], config: dict[str, Any]) -> None:
         self._weights = {name.removeprefix("bert."): value for name, value in weights.items()}
@@ -30,6 +37,7 @@ class _Graph:
             opset_imports=[helper.make_opsetid("", 17), helper.make_opsetid(RUNTIME_DOMAIN, 1)],
             ir_version=8,
         )
+        self._mask = [self.node("Cast", name, to=TensorProto.INT32) for name in self.inputs[2:]]
 
     def weight(self, name: str) -> NDArray[np.float32]:
         """Each is taken once, so that the model is not in memory twice."""
@@ -37,76 +45,120 @@ class _Graph:
             raise ModelError(f"its model.safetensors has no tensor {name}")
         return self._weights.pop(name).astype(np.float32, copy=False)
 
-    def constant(self, value: NDArray[Any]) -> str:
+    def constant(self, value: Any, dtype: type[np.generic] | None = None) -> str:
         name = f"constant{len(self.model.graph.initializer)}"
-        self.model.graph.initializer.append(numpy_helper.from_array(value, name))
+        self.model.graph.initializer.append(numpy_helper.from_array(np.asarray(value, dtype), name))
         return name
-
-    def parameters(self, *names: str) -> list[str]:
-        return [self.constant(self.weight(name)) for name in names]
 
     def node(self, operator: str, *inputs: str, **attributes: Any) -> str:
         name = f"value{len(self.model.graph.node)}"
         self.model.graph.node.append(helper.make_node(operator, inputs, [name], **attributes))
         return name
 
-    def product(self, value: str, layer: str) -> str:
-        return self.node("MatMul", value, self.constant(self.weight(f"{layer}.weight").T))
+    def matrix(self, layer: str) -> NDArray[np.float32]:
+        return self.weight(f"{layer}.weight").T
 
-    def linear(self, value: str, layer: str) -> str:
-        return self.node("Add", self.product(value, layer), *self.parameters(f"{layer}.bias"))
+    def bias(self, *layers: str) -> str:
+        return self.constant(np.concatenate([self.weight(f"{layer}.bias") for layer in layers]))
+
+    def products(self, states: str, *layers: str, is_gelu: bool = False) -> list[str]:
+        """The states times each layer's weights, without its bias. `is_gelu` says that they come from GELU."""
+        return [self.node("MatMul", states, self.constant(self.matrix(layer))) for layer in layers]
+
+    def normalize(self, value: str, block: str) -> str:
+        """ONNX Runtime's SkipLayerNormalization, which includes the additions, takes several times as long."""
+        parameters = (self.constant(self.weight(f"{block}.LayerNorm.{part}")) for part in ("weight", "bias"))
+        return self.node("LayerNormalization", value, *parameters, epsilon=self._epsilon)
 
     def embeddings(self) -> str:
-        ids, types = (self.node("Cast", name, to=TensorProto.INT32) for name in INPUTS[:2])
-        tables = [f"embeddings.{kind}_embeddings.weight" for kind in ("word", "position", "token_type")]
-        parameters = self.parameters(*tables, "embeddings.LayerNorm.weight", "embeddings.LayerNorm.bias")
-        hidden = self.node(
-            "EmbedLayerNormalization", ids, types, *parameters, domain=RUNTIME_DOMAIN, epsilon=self._epsilon
+        words, positions, types = (
+            self.constant(self.weight(f"embeddings.{kind}_embeddings.weight"))
+            for kind in ("word", "position", "token_type")
         )
-        self.model.graph.node[-1].output.append("mask_index")  # Unused, but the operator insists on it.
-        return hidden
+        used = self.node("Slice", positions, self.constant([0], np.int64), self.node("Shape", "input_ids", start=1))
+        tokens = self.node("Add", self.node("Gather", words, "input_ids"), self.node("Gather", types, "token_type_ids"))
+        return self.normalize(self.node("Add", tokens, used), "embeddings")
 
-    def residual(self, value: str, skipped: str, block: str) -> str:
-        parameters = self.parameters(f"{block}.LayerNorm.weight", f"{block}.LayerNorm.bias", f"{block}.dense.bias")
-        product = self.product(value, f"{block}.dense")
-        return self.node(
-            "SkipLayerNormalization", product, skipped, *parameters, domain=RUNTIME_DOMAIN, epsilon=self._epsilon
-        )
+    def residual(self, states: str, skipped: str, block: str, is_gelu: bool = False) -> str:
+        (product,) = self.products(states, f"{block}.dense", is_gelu=is_gelu)
+        dense = self.node("Add", product, self.bias(f"{block}.dense"))
+        return self.normalize(self.node("Add", dense, skipped), block)
 
-    def layer(self, hidden: str, mask: str, prefix: str) -> str:
-        projections = [f"{prefix}.attention.self.{part}" for part in ("query", "key", "value")]
-        weights = self.constant(np.concatenate([self.weight(f"{name}.weight") for name in projections]).T)
-        biases = self.constant(np.concatenate([self.weight(f"{name}.bias") for name in projections]))
-        context = self.node("Attention", hidden, weights, biases, mask, domain=RUNTIME_DOMAIN, num_heads=self._heads)
+    def layer(self, hidden: str, prefix: str, first_token_only: bool) -> str:
+        """With `first_token_only`, the other tokens only supply keys and values."""
+        query, key, value = (f"{prefix}.attention.self.{part}" for part in ("query", "key", "value"))
+        if first_token_only:
+            keys_and_values = self.products(hidden, key, value)
+            hidden = self.node("Gather", hidden, self.constant([0], np.int64), axis=1)
+            projected = self.products(hidden, query) + keys_and_values
+        else:
+            projected = self.products(hidden, query, key, value)
+        operands = [*projected, self.bias(query, key, value), *self._mask]
+        context = self.node("MultiHeadAttention", *operands, domain=RUNTIME_DOMAIN, num_heads=self._heads)
         attended = self.residual(context, hidden, f"{prefix}.attention.output")
         dense = f"{prefix}.intermediate.dense"
-        bias = self.parameters(f"{dense}.bias")
-        activated = self.node("BiasGelu", self.product(attended, dense), *bias, domain=RUNTIME_DOMAIN)
-        return self.residual(activated, attended, f"{prefix}.output")
+        activated = self.node(self.gelu, *self.products(attended, dense), self.bias(dense), domain=RUNTIME_DOMAIN)
+        return self.residual(activated, attended, f"{prefix}.output", is_gelu=True)
 
     def classifier(self, hidden: str) -> str:
-        first_token = self.node("Gather", hidden, self.constant(np.array(0, np.int64)), axis=1)
-        return self.linear(self.node("Tanh", self.linear(first_token, "pooler.dense")), "classifier")
+        """In float32 at either precision: it reads one token, and its errors would go straight into the score."""
+
+        def linear(value: str, layer: str) -> str:
+            return self.node("Add", self.node("MatMul", value, self.constant(self.matrix(layer))), self.bias(layer))
+
+        first_token = self.node("Gather", hidden, self.constant(0, np.int64), axis=1)
+        return linear(self.node("Tanh", linear(first_token, "pooler.dense")), "classifier")
 
 
-def export_bert(weights: Path, config: dict[str, Any], output: str) -> bytes:
+class _Int8Graph(_Graph):
+    """BERT whose layers multiply 8-bit weights with 8-bit states."""
+
+    # It has no mask, so it is given no padding. That would reorder attention's sums, and rounding amplifies the change.
+    inputs = ("input_ids", "token_type_ids")
+    # The approximation by tanh is faster, and its error is far below that of rounding.
+    gelu = "FastGelu"
+
+    def products(self, states: str, *layers: str, is_gelu: bool = False) -> list[str]:
+        rounded, scales, zero_point = self.quantize(states, is_gelu)
+        products = []
+        for layer in layers:
+            weights, weight_scales = map(self.constant, quantize_weights(self.matrix(layer)))
+            operands = (rounded, weights, scales, weight_scales, zero_point)
+            products.append(self.node("MatMulIntegerToFloat", *operands, domain=RUNTIME_DOMAIN))
+        return products
+
+    def quantize(self, value: str, is_gelu: bool) -> tuple[str, str, str]:
+        """Unsigned bytes, the scale of each token, and the byte that stands for zero."""
+        zero = GELU_ZERO_POINT if is_gelu else 128
+        scale_min = GELU_DEPTH / zero if is_gelu else 1e-12
+        largest = self.node("ReduceMax", value if is_gelu else self.node("Abs", value), axes=[-1])
+        scales = self.node("Mul", largest, self.constant(1 / (255 - zero), np.float32))
+        scales = self.node("Max", scales, self.constant(scale_min, np.float32))
+        zero_point = self.constant(zero, np.uint8)
+        rounded = self.node("QuantizeLinear", self.node("Div", value, scales), self.constant(1, np.float32), zero_point)
+        return rounded, scales, zero_point
+
+
+def export_bert(weights: Path, config: dict[str, Any], output: str, precision: Precision = "float32") -> bytes:
     """`output` is `last_hidden_state`, or `logits` for a model with a classification head."""
     kind = (config.get("model_type"), config.get("hidden_act"), config.get("position_embedding_type", "absolute"))
     if kind != ("bert", "gelu", "absolute") or config.get("is_decoder"):
+        if precision == "int8":
+            raise ModelError(f"only standard BERT models run in int8 (its type is {kind[0]}); leave out --precision")
         raise ModelError(
             f"it has no ONNX file, and only standard BERT models are exported automatically (its type is {kind[0]}); "
             "export it with `optimum-cli export onnx` and pass the folder"
         )
-    graph = _Graph(safetensors.numpy.load_file(weights), config)
-    mask = graph.node("Cast", "attention_mask", to=TensorProto.INT32)
-    value = graph.embeddings()
-    for number in range(config["num_hidden_layers"]):
-        value = graph.layer(value, mask, f"encoder.layer.{number}")
-    if output == "logits":
-        value = graph.classifier(value)
+    graph = (_Int8Graph if precision == "int8" else _Graph)(safetensors.numpy.load_file(weights), config)
+    classifies, layers = output == "logits", config["num_hidden_layers"]
+    hidden = graph.embeddings()
+    for number in range(layers):
+        hidden = graph.layer(hidden, f"encoder.layer.{number}", first_token_only=classifies and number == layers - 1)
+    result = graph.classifier(hidden) if classifies else hidden
     proto = graph.model.graph
-    proto.node.append(helper.make_node("Identity", [value], [output]))
-    proto.input.extend(helper.make_tensor_value_info(name, TensorProto.INT64, ["batch", "tokens"]) for name in INPUTS)
+    proto.node.append(helper.make_node("Identity", [result], [output]))
+    for name in graph.inputs:
+        proto.input.append(helper.make_tensor_value_info(name, TensorProto.INT64, ["batch", "tokens"]))
     proto.output.append(helper.make_tensor_value_info(output, TensorProto.FLOAT, None))
     serialized: bytes = graph.model.SerializeToString()
     return serialized

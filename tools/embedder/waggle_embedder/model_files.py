@@ -11,11 +11,19 @@ from huggingface_hub.errors import HfHubHTTPError, HFValidationError, OfflineMod
 
 from .errors import DownloadError, ModelError
 
+# The commits of the default models, at which their quality in int8 was measured. The first is a copy of the second.
+PINNED_COMMITS = {
+    "Xenova/all-MiniLM-L6-v2": "751bff37182d3f1213fa05d7196b954e230abad9",
+    "sentence-transformers/all-MiniLM-L6-v2": "1110a243fdf4706b3f48f1d95db1a4f5529b4d41",
+    "cross-encoder/ms-marco-MiniLM-L6-v2": "233902d25c440f23af6f7d6e94d2946bac0bee0a",
+}
+
 
 class ModelFiles(ABC):
     """`name` is what requests call the model."""
 
     name: str
+    is_pinned = False  # Whether it is one of PINNED_COMMITS.
 
     @abstractmethod
     def find(self, file: str) -> Path | None:
@@ -57,14 +65,16 @@ class HubRepository(ModelFiles):
     is merely not downloaded yet is never taken for one that the model lacks.
     """
 
-    def __init__(self, name: str, revision: str) -> None:
+    def __init__(self, name: str, revision: str = "") -> None:
         self.name = name
+        revision = revision or PINNED_COMMITS.get(name, "main")
         listing = huggingface_hub.cached_assets_path("waggle-embedder", name, revision) / "listing.json"
         if not listing.exists():
             draft = listing.with_suffix(f".{os.getpid()}")
             draft.write_text(json.dumps(_fetch_listing(name, revision)))
             draft.replace(listing)
         self._listing = json.loads(listing.read_text())
+        self.is_pinned = (name, self._listing["commit"]) in PINNED_COMMITS.items()
 
     def find(self, file: str) -> Path | None:
         if file not in self._listing["files"]:
@@ -76,7 +86,7 @@ class HubRepository(ModelFiles):
 
     def original(self) -> ModelFiles | None:
         name = self._listing["original"]
-        return HubRepository(name, "main") if name else None
+        return HubRepository(name) if name else None
 
 
 def _hub_failure(message: str, error: Exception) -> ModelError:
@@ -112,4 +122,4 @@ def locate(model: str) -> ModelFiles:
     if model.startswith(("/", ".", "~")) or Path(model).exists():
         raise ModelError("there is no such folder")
     name, _, revision = model.partition("@")
-    return HubRepository(name, revision or "main")
+    return HubRepository(name, revision)

@@ -3,6 +3,7 @@
 import bisect
 from abc import ABC, abstractmethod
 from collections.abc import Sequence
+from pathlib import Path
 from typing import Any
 
 import numpy as np
@@ -10,9 +11,11 @@ import onnxruntime
 import tokenizers
 from numpy.typing import NDArray
 
+from .bert_onnx import export_bert
 from .errors import ModelError
 from .model_files import ModelFiles
 from .model_settings import architecture_tokens_max, embedding_settings
+from .quantization import Precision, processor_gains_from_int8
 
 Floats = NDArray[np.float32]
 Integers = NDArray[np.int64]
@@ -20,33 +23,61 @@ Integers = NDArray[np.int64]
 Input = str | tuple[str, str]
 
 ONNX_FILES = ("onnx/model.onnx", "model.onnx")
+WEIGHTS_FILE = "model.safetensors"
 TOKEN_OUTPUTS = ("last_hidden_state", "token_embeddings")
 # An export of a whole sentence-transformers model has the result of all its modules in this output.
 POOLED_OUTPUT = "sentence_embedding"
 
 
-def onnx_graph(files: ModelFiles, output: str) -> str | bytes:
-    """The path of the model's ONNX file, or else an export of its weights."""
+def default_precision(files: ModelFiles) -> Precision:
+    """What rounding costs depends on the weights, so only those that were measured get it unasked."""
+    return "int8" if files.is_pinned and processor_gains_from_int8() else "float32"
+
+
+def published_graph(files: ModelFiles) -> Path | None:
     for name in ONNX_FILES:
         if path := files.find(name):
             files.find(f"{name}_data")  # Large models keep their weights beside the graph.
-            return str(path)
-    weights = files.find("model.safetensors")
-    if weights is None:
-        raise ModelError(f"it has none of {', '.join(ONNX_FILES)} and model.safetensors")
-    from .bert_onnx import export_bert  # Its imports are slow, and most models do not need them.
+            return path
+    return None
 
-    return export_bert(weights, files.json("config.json") or {}, output)
+
+def exported_graph(files: ModelFiles, output: str, precision: Precision) -> bytes:
+    weights = files.find(WEIGHTS_FILE) or (files.original() or files).find(WEIGHTS_FILE)
+    if weights is None and precision == "int8":
+        raise ModelError(f"it has no {WEIGHTS_FILE}, which int8 needs; leave out --precision")
+    if weights is None:
+        raise ModelError(f"it has none of {', '.join(ONNX_FILES)} and {WEIGHTS_FILE}")
+    return export_bert(weights, files.json("config.json") or {}, output, precision)
+
+
+def open_session(files: ModelFiles, output: str, precision: Precision) -> onnxruntime.InferenceSession:
+    options = onnxruntime.SessionOptions()
+    options.intra_op_num_threads = 1
+    options.enable_mem_pattern = False  # It would keep a plan for every shape of batch.
+    # A pinned model needs the same files at both precisions, so an image runs offline on another processor.
+    graph: Path | bytes | None = published_graph(files) if precision == "float32" and not files.is_pinned else None
+    if graph is None:
+        graph = exported_graph(files, output, precision)
+        # The export has chosen its operators, and the optimizer would fuse some into slower ones.
+        options.graph_optimization_level = onnxruntime.GraphOptimizationLevel.ORT_DISABLE_ALL
+    return onnxruntime.InferenceSession(graph, options, providers=["CPUExecutionProvider"])
 
 
 class Model(ABC):
     """A tokenizer and a transformer. One call uses one core; the worker pool provides the parallelism."""
 
     def __init__(
-        self, files: ModelFiles, tokens_max: int, outputs: Sequence[str], preferred: str | None = None
+        self,
+        files: ModelFiles,
+        precision: Precision | None,
+        tokens_max: int,
+        outputs: Sequence[str],
+        preferred: str | None = None,
     ) -> None:
         """It reads the output `preferred` if the graph has it, and otherwise the first of `outputs` that it has."""
         self.name = files.name
+        self.precision = precision or default_precision(files)
         self.tokens_max = tokens_max
         tokenizers.set_max_threads(1)
         tokenizer = tokenizers.Tokenizer.from_file(files.require("tokenizer.json"))
@@ -55,12 +86,9 @@ class Model(ABC):
         self._tokenizer = tokenizer.compile()
         self._pad_id = (files.json("config.json") or {}).get("pad_token_id") or 0
 
-        options = onnxruntime.SessionOptions()
-        options.intra_op_num_threads = 1
-        options.enable_mem_pattern = False  # It would keep a plan for every shape of batch.
-        graph = onnx_graph(files, outputs[0])
-        self._session = onnxruntime.InferenceSession(graph, options, providers=["CPUExecutionProvider"])
+        self._session = open_session(files, outputs[0], self.precision)
         self._inputs = [each.name for each in self._session.get_inputs()]
+        self.accepts_padding = "attention_mask" in self._inputs
         if unknown := set(self._inputs) - {"input_ids", "token_type_ids", "attention_mask"}:
             raise ModelError(f"its ONNX graph needs inputs that are not supported: {', '.join(sorted(unknown))}")
         offered = [each.name for each in self._session.get_outputs()]
@@ -77,7 +105,10 @@ class Model(ABC):
         return [len(self._tokenizer.encode(each, truncation=one_more)) <= self.tokens_max for each in inputs]
 
     def run(self, batch: Sequence[tokenizers.Encoding], unpooled_tokens: int = 0) -> Floats:
-        """One row for each encoding. The model reads the first `unpooled_tokens`, but pooling leaves them out."""
+        """One row for each encoding. The model reads the first `unpooled_tokens`, but pooling leaves them out.
+
+        The encodings must have the same length, unless the model `accepts_padding`.
+        """
         ids = np.full((len(batch), max(1, *map(len, batch))), self._pad_id, np.int64)
         types, mask = np.zeros_like(ids), np.zeros_like(ids)
         for row, encoding in enumerate(batch):
@@ -96,15 +127,16 @@ class Model(ABC):
     def _reduce(self, output: Floats, mask: Integers) -> Floats: ...
 
     def describe(self) -> dict[str, Any]:
-        return {"model": self.name, "max_tokens": self.tokens_max}
+        return {"model": self.name, "precision": self.precision, "max_tokens": self.tokens_max}
 
 
 class Embedder(Model):
-    def __init__(self, files: ModelFiles) -> None:
+    def __init__(self, files: ModelFiles, precision: Precision | None = None) -> None:
         self._settings = embedding_settings(files)
         # A graph's own pooling cannot be told where the prompt ends.
         leaves_out_prompts = not self._settings.pools_prompt and any(self._settings.prompts.values())
-        super().__init__(files, self._settings.tokens_max, TOKEN_OUTPUTS, None if leaves_out_prompts else POOLED_OUTPUT)
+        preferred = None if leaves_out_prompts else POOLED_OUTPUT
+        super().__init__(files, precision, self._settings.tokens_max, TOKEN_OUTPUTS, preferred)
         self._pooling = POOLED_OUTPUT if self._output == [POOLED_OUTPUT] else self._settings.pooling
         if self._settings.unsupported and self._pooling != POOLED_OUTPUT:
             remedy = "" if leaves_out_prompts else f", unless its ONNX graph has the output {POOLED_OUTPUT}"
@@ -159,8 +191,8 @@ class Embedder(Model):
 class Reranker(Model):
     """A cross-encoder. The row of a query and a document is one logit."""
 
-    def __init__(self, files: ModelFiles) -> None:
-        super().__init__(files, architecture_tokens_max(files), ("logits",))
+    def __init__(self, files: ModelFiles, precision: Precision | None = None) -> None:
+        super().__init__(files, precision, architecture_tokens_max(files), ("logits",))
         shape = self.run(self.tokenize([("a", "b")])).shape
         if shape != (1, 1):
             raise ModelError(f"it gives {np.prod(shape)} scores for a pair of texts, and a reranker gives one")

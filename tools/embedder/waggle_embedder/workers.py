@@ -33,7 +33,7 @@ class Workers:
             return np.empty((0, 1), np.float32), 0
         encodings = await self._map_slices(model.tokenize, inputs)
         lengths = [len(encoding) for encoding in encodings]
-        batches = batches_by_length(lengths)
+        batches = batches_by_length(lengths, model.accepts_padding)
         run = partial(model.run, unpooled_tokens=unpooled_tokens)
         rows = await self._map(run, [[encodings[position] for position in batch] for batch in batches])
         return np.concatenate(rows)[np.argsort(np.concatenate(batches))], sum(lengths)

@@ -127,9 +127,7 @@ def real(tmp_path_factory):
 @pytest.mark.full
 def test_the_default_models_are_close_to_float32(real):
     rounded, exact = real
-    empty, *others = cosines(rounded.embed(REAL_TEXTS), exact.embed(REAL_TEXTS))
-    assert min(others) > 0.99
-    assert empty > 0.98  # It has only [CLS] and [SEP], whose states have the largest outliers.
+    assert cosines(rounded.embed(REAL_TEXTS), exact.embed(REAL_TEXTS)).min() > 0.99
     query = "insect that makes honey"
     assert logits(rounded, query, REAL_TEXTS) == pytest.approx(logits(exact, query, REAL_TEXTS), abs=0.5)
 

@@ -5,21 +5,26 @@ is written down directly. ONNX Runtime's own quantizer would give all texts of a
 would depend on its neighbours; here each token has its own.
 """
 
+from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
 import numpy as np
+import onnxruntime
 import safetensors.numpy
 from numpy.typing import NDArray
 from onnx import TensorProto, helper, numpy_helper
 
 from .errors import ModelError
-from .quantization import Precision, quantize_weights
+from .quantization import quantize_weights, smoothing_factors
 
 RUNTIME_DOMAIN = "com.microsoft"
 # GELU is never below -0.17, so its results leave nearly all of their eight bits to positive numbers.
 GELU_DEPTH = 0.17
 GELU_ZERO_POINT = 15
+
+# A graph's inputs, by name.
+Feed = dict[str, NDArray[np.int64]]
 
 
 class _Graph:
@@ -28,8 +33,11 @@ class _Graph:
     inputs: tuple[str, ...] = ("input_ids", "token_type_ids", "attention_mask")
     gelu = "BiasGelu"
 
-    def __init__(self, weights: dict[str, NDArray[Any]], config: dict[str, Any]) -> None:
-        self._weights = {name.removeprefix("bert."): value for name, value in weights.items()}
+    def __init__(self, weights: Path, config: dict[str, Any]) -> None:
+        tensors = safetensors.numpy.load_file(weights)
+        self._weights = {name.removeprefix("bert."): value for name, value in tensors.items()}
+        self._layers = config["num_hidden_layers"]
+        self.operands: dict[str, str] = {}  # The states that each layer multiplies.
         self._heads = config["num_attention_heads"]
         self._epsilon = config.get("layer_norm_eps", 1e-12)
         self.model = helper.make_model(
@@ -63,6 +71,7 @@ class _Graph:
 
     def products(self, states: str, *layers: str, is_gelu: bool = False) -> list[str]:
         """The states times each layer's weights, without its bias. `is_gelu` says that they come from GELU."""
+        self.operands[layers[0]] = states
         return [self.node("MatMul", states, self.constant(self.matrix(layer))) for layer in layers]
 
     def normalize(self, value: str, block: str) -> str:
@@ -109,6 +118,23 @@ class _Graph:
         first_token = self.node("Gather", hidden, self.constant(0, np.int64), axis=1)
         return linear(self.node("Tanh", linear(first_token, "pooler.dense")), "classifier")
 
+    def build(self, output: str) -> None:
+        classifies = output == "logits"
+        hidden = self.embeddings()
+        for number in range(self._layers):
+            is_last = number == self._layers - 1
+            hidden = self.layer(hidden, f"encoder.layer.{number}", first_token_only=classifies and is_last)
+        result = self.classifier(hidden) if classifies else hidden
+        proto = self.model.graph
+        proto.node.append(helper.make_node("Identity", [result], [output]))
+        for name in self.inputs:
+            proto.input.append(helper.make_tensor_value_info(name, TensorProto.INT64, ["batch", "tokens"]))
+        proto.output.append(helper.make_tensor_value_info(output, TensorProto.FLOAT, None))
+
+    def serialize(self) -> bytes:
+        serialized: bytes = self.model.SerializeToString()
+        return serialized
+
 
 class _Int8Graph(_Graph):
     """BERT whose layers multiply 8-bit weights with 8-bit states."""
@@ -118,11 +144,20 @@ class _Int8Graph(_Graph):
     # The approximation by tanh is faster, and its error is far below that of rounding.
     gelu = "FastGelu"
 
+    def __init__(self, weights: Path, config: dict[str, Any], ranges: Mapping[str, NDArray[np.float32]]) -> None:
+        super().__init__(weights, config)
+        self._ranges = ranges
+
     def products(self, states: str, *layers: str, is_gelu: bool = False) -> list[str]:
+        matrices = [self.matrix(layer) for layer in layers]
+        if (ranges := self._ranges.get(layers[0])) is not None:
+            factors = smoothing_factors(ranges, np.hstack(matrices))
+            states = self.node("Mul", states, self.constant(1 / factors))
+            matrices = [matrix * factors[:, None] for matrix in matrices]
         rounded, scales, zero_point = self.quantize(states, is_gelu)
         products = []
-        for layer in layers:
-            weights, weight_scales = map(self.constant, quantize_weights(self.matrix(layer)))
+        for matrix in matrices:
+            weights, weight_scales = map(self.constant, quantize_weights(matrix))
             operands = (rounded, weights, scales, weight_scales, zero_point)
             products.append(self.node("MatMulIntegerToFloat", *operands, domain=RUNTIME_DOMAIN))
         return products
@@ -139,26 +174,42 @@ class _Int8Graph(_Graph):
         return rounded, scales, zero_point
 
 
-def export_bert(weights: Path, config: dict[str, Any], output: str, precision: Precision = "float32") -> bytes:
-    """`output` is `last_hidden_state`, or `logits` for a model with a classification head."""
+def _is_standard(config: dict[str, Any]) -> bool:
     kind = (config.get("model_type"), config.get("hidden_act"), config.get("position_embedding_type", "absolute"))
-    if kind != ("bert", "gelu", "absolute") or config.get("is_decoder"):
-        if precision == "int8":
-            raise ModelError(f"only standard BERT models run in int8 (its type is {kind[0]}); leave out --precision")
+    return kind == ("bert", "gelu", "absolute") and not config.get("is_decoder")
+
+
+def _channel_ranges(graph: _Graph, output: str, sample: Feed) -> dict[str, NDArray[np.float32]]:
+    """For each layer that reads normalized states, the largest magnitude of each of their channels in the sample."""
+    graph.build(output)
+    # The others have no channels that are large in every text, so a sample says little about them.
+    operands = {layer: states for layer, states in graph.operands.items() if not layer.endswith("output.dense")}
+    graph.model.graph.output.extend(map(helper.make_empty_tensor_value_info, operands.values()))
+    options = onnxruntime.SessionOptions()
+    options.intra_op_num_threads = 1
+    options.graph_optimization_level = onnxruntime.GraphOptimizationLevel.ORT_DISABLE_ALL
+    session = onnxruntime.InferenceSession(graph.serialize(), options, providers=["CPUExecutionProvider"])
+    values = session.run(list(operands.values()), sample)
+    return {layer: np.abs(states).max(axis=(0, 1)) for layer, states in zip(operands, values, strict=True)}
+
+
+def export_bert(weights: Path, config: dict[str, Any], output: str) -> bytes:
+    """`output` is `last_hidden_state`, or `logits` for a model with a classification head."""
+    if not _is_standard(config):
         raise ModelError(
-            f"it has no ONNX file, and only standard BERT models are exported automatically (its type is {kind[0]}); "
-            "export it with `optimum-cli export onnx` and pass the folder"
+            "it has no ONNX file, and only standard BERT models are exported automatically "
+            f"(its type is {config.get('model_type')}); export it with `optimum-cli export onnx` and pass the folder"
         )
-    graph = (_Int8Graph if precision == "int8" else _Graph)(safetensors.numpy.load_file(weights), config)
-    classifies, layers = output == "logits", config["num_hidden_layers"]
-    hidden = graph.embeddings()
-    for number in range(layers):
-        hidden = graph.layer(hidden, f"encoder.layer.{number}", first_token_only=classifies and number == layers - 1)
-    result = graph.classifier(hidden) if classifies else hidden
-    proto = graph.model.graph
-    proto.node.append(helper.make_node("Identity", [result], [output]))
-    for name in graph.inputs:
-        proto.input.append(helper.make_tensor_value_info(name, TensorProto.INT64, ["batch", "tokens"]))
-    proto.output.append(helper.make_tensor_value_info(output, TensorProto.FLOAT, None))
-    serialized: bytes = graph.model.SerializeToString()
-    return serialized
+    graph = _Graph(weights, config)
+    graph.build(output)
+    return graph.serialize()
+
+
+def export_int8_bert(weights: Path, config: dict[str, Any], output: str, sample: Feed) -> bytes:
+    """`sample` is a typical input without padding. It first runs in float32, to find the channels with outliers."""
+    if not _is_standard(config):
+        kind = config.get("model_type")
+        raise ModelError(f"only standard BERT models run in int8 (its type is {kind}); leave out --precision")
+    graph = _Int8Graph(weights, config, _channel_ranges(_Graph(weights, config), output, sample))
+    graph.build(output)
+    return graph.serialize()

@@ -11,7 +11,7 @@ import onnxruntime
 import tokenizers
 from numpy.typing import NDArray
 
-from .bert_onnx import export_bert
+from .bert_onnx import Feed, export_bert, export_int8_bert
 from .errors import ModelError
 from .model_files import ModelFiles
 from .model_settings import architecture_tokens_max, embedding_settings
@@ -27,6 +27,7 @@ WEIGHTS_FILE = "model.safetensors"
 TOKEN_OUTPUTS = ("last_hidden_state", "token_embeddings")
 # An export of a whole sentence-transformers model has the result of all its modules in this output.
 POOLED_OUTPUT = "sentence_embedding"
+SAMPLE_TEXT = "A colony of bees makes about 30 kg of honey a year. Why? In winter, it has no other food (see page 12)."
 
 
 def default_precision(files: ModelFiles) -> Precision:
@@ -42,23 +43,26 @@ def published_graph(files: ModelFiles) -> Path | None:
     return None
 
 
-def exported_graph(files: ModelFiles, output: str, precision: Precision) -> bytes:
+def exported_graph(files: ModelFiles, output: str, precision: Precision, sample: Feed) -> bytes:
     weights = files.find(WEIGHTS_FILE) or (files.original() or files).find(WEIGHTS_FILE)
     if weights is None and precision == "int8":
         raise ModelError(f"it has no {WEIGHTS_FILE}, which int8 needs; leave out --precision")
     if weights is None:
         raise ModelError(f"it has none of {', '.join(ONNX_FILES)} and {WEIGHTS_FILE}")
-    return export_bert(weights, files.json("config.json") or {}, output, precision)
+    config = files.json("config.json") or {}
+    if precision == "int8":
+        return export_int8_bert(weights, config, output, sample)
+    return export_bert(weights, config, output)
 
 
-def open_session(files: ModelFiles, output: str, precision: Precision) -> onnxruntime.InferenceSession:
+def open_session(files: ModelFiles, output: str, precision: Precision, sample: Feed) -> onnxruntime.InferenceSession:
     options = onnxruntime.SessionOptions()
     options.intra_op_num_threads = 1
     options.enable_mem_pattern = False  # It would keep a plan for every shape of batch.
     # A pinned model needs the same files at both precisions, so an image runs offline on another processor.
     graph: Path | bytes | None = published_graph(files) if precision == "float32" and not files.is_pinned else None
     if graph is None:
-        graph = exported_graph(files, output, precision)
+        graph = exported_graph(files, output, precision, sample)
         # The export has chosen its operators, and the optimizer would fuse some into slower ones.
         options.graph_optimization_level = onnxruntime.GraphOptimizationLevel.ORT_DISABLE_ALL
     return onnxruntime.InferenceSession(graph, options, providers=["CPUExecutionProvider"])
@@ -66,6 +70,9 @@ def open_session(files: ModelFiles, output: str, precision: Precision) -> onnxru
 
 class Model(ABC):
     """A tokenizer and a transformer. One call uses one core; the worker pool provides the parallelism."""
+
+    # What int8 is calibrated on. Changing it changes every vector slightly.
+    sample: Input
 
     def __init__(
         self,
@@ -86,7 +93,7 @@ class Model(ABC):
         self._tokenizer = tokenizer.compile()
         self._pad_id = (files.json("config.json") or {}).get("pad_token_id") or 0
 
-        self._session = open_session(files, outputs[0], self.precision)
+        self._session = open_session(files, outputs[0], self.precision, self._feed(self.tokenize([self.sample])))
         self._inputs = [each.name for each in self._session.get_inputs()]
         self.accepts_padding = "attention_mask" in self._inputs
         if unknown := set(self._inputs) - {"input_ids", "token_type_ids", "attention_mask"}:
@@ -109,19 +116,23 @@ class Model(ABC):
 
         The encodings must have the same length, unless the model `accepts_padding`.
         """
+        feed = self._feed(batch)
+        (output,) = self._session.run(self._output, {name: feed[name] for name in self._inputs})
+        mask = feed["attention_mask"]
+        mask[:, :unpooled_tokens] = 0
+        rows = self._reduce(output.astype(np.float32, copy=False), mask)
+        if not np.isfinite(rows).all():
+            raise ModelError("its output is not finite")
+        return rows
+
+    def _feed(self, batch: Sequence[tokenizers.Encoding]) -> Feed:
         ids = np.full((len(batch), max(1, *map(len, batch))), self._pad_id, np.int64)
         types, mask = np.zeros_like(ids), np.zeros_like(ids)
         for row, encoding in enumerate(batch):
             ids[row, : len(encoding)] = encoding.ids
             types[row, : len(encoding)] = encoding.type_ids
             mask[row, : len(encoding)] = 1
-        feed = {"input_ids": ids, "token_type_ids": types, "attention_mask": mask}
-        (output,) = self._session.run(self._output, {name: feed[name] for name in self._inputs})
-        mask[:, :unpooled_tokens] = 0
-        rows = self._reduce(output.astype(np.float32, copy=False), mask)
-        if not np.isfinite(rows).all():
-            raise ModelError("its output is not finite")
-        return rows
+        return {"input_ids": ids, "token_type_ids": types, "attention_mask": mask}
 
     @abstractmethod
     def _reduce(self, output: Floats, mask: Integers) -> Floats: ...
@@ -131,6 +142,8 @@ class Model(ABC):
 
 
 class Embedder(Model):
+    sample = SAMPLE_TEXT
+
     def __init__(self, files: ModelFiles, precision: Precision | None = None) -> None:
         self._settings = embedding_settings(files)
         # A graph's own pooling cannot be told where the prompt ends.
@@ -142,9 +155,9 @@ class Embedder(Model):
             remedy = "" if leaves_out_prompts else f", unless its ONNX graph has the output {POOLED_OUTPUT}"
             raise ModelError(self._settings.unsupported + remedy)
         self._unpooled_tokens = self._prompt_lengths(files) if leaves_out_prompts else {}
-        (sample,) = self.run(self.tokenize(["a"]))
-        self.dimension = len(sample)
-        self._is_normalized = bool(abs(np.linalg.norm(sample) - 1) < 1e-3)
+        (vector,) = self.run(self.tokenize(["a"]))
+        self.dimension = len(vector)
+        self._is_normalized = bool(abs(np.linalg.norm(vector) - 1) < 1e-3)
 
     def prepare(self, text: str, input_type: str | None = None) -> str:
         """What sentence-transformers does to a text before the tokenizer sees it."""
@@ -190,6 +203,8 @@ class Embedder(Model):
 
 class Reranker(Model):
     """A cross-encoder. The row of a query and a document is one logit."""
+
+    sample = ("how much honey does a colony make", SAMPLE_TEXT)
 
     def __init__(self, files: ModelFiles, precision: Precision | None = None) -> None:
         super().__init__(files, precision, architecture_tokens_max(files), ("logits",))

@@ -31,3 +31,16 @@ def quantize_weights(weights: NDArray[np.float32]) -> tuple[NDArray[np.int8], ND
     largest = np.maximum(np.abs(weights).max(axis=0), np.abs(pairs).max(axis=0, initial=0))
     scales = np.where(largest == 0, np.float32(1), largest / np.float32(127))
     return np.rint(weights / scales).astype(np.int8), scales
+
+
+def smoothing_factors(input_ranges: NDArray[np.float32], weights: NDArray[np.float32]) -> NDArray[np.float32]:
+    """What to divide each input by, and to multiply its row of `weights` with, so that both lose alike in rounding.
+
+    A few of BERT's channels are many times larger than the rest, above all in [CLS] and [SEP], and would take the whole
+    range of a token's eight bits. This is SmoothQuant (Xiao et al. 2023) with a strength of 0.5.
+    """
+    # A channel that happens to be small in the sample is not magnified for it.
+    ranges = np.maximum(input_ranges, np.median(input_ranges))
+    ratios = np.maximum(ranges, 1e-3) / np.maximum(np.abs(weights).max(axis=1), 1e-3)
+    factors: NDArray[np.float32] = np.sqrt(ratios)
+    return factors

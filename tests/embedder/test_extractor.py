@@ -1,13 +1,13 @@
 """waggle-extract: the text of each format, its refusals and its limits."""
 
-import json
+import html
 import os
 import subprocess
-from pathlib import Path
 
 import pytest
 
 from extractor import LAUNCHER, extractor_python, extractor_variables
+from extractor_server import server, write_samples
 from node import REPOSITORY
 from tiny_pdf import IMAGE, lines, pdf
 from tools.lint.python_tools import python_tool
@@ -17,39 +17,19 @@ OLE = bytes.fromhex("d0cf11e0a1b11ae1") + bytes(600)
 
 @pytest.fixture(scope="module")
 def folder(tmp_path_factory):
-    made = tmp_path_factory.mktemp("files")
-    command = [extractor_python(), Path(__file__).with_name("office_samples.py")]
-    subprocess.run(command, cwd=made, check=True, timeout=300)
-    return made
-
-
-def server(folder, *options):
-    command, environment = ["waggle-extract", "--serve", *options], os.environ | extractor_variables()
-    pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE}
-    with subprocess.Popen(command, cwd=folder, env=environment, **pipes) as process:
-        assert process.stdout.readline() == b'{"ready": true}\n'
-
-        def ask(name, content=None, line=None):
-            if content is not None:
-                (folder / name).write_bytes(content.encode() if isinstance(content, str) else content)
-            request = json.dumps({"path": name, "format": name.rpartition(".")[2]}, ensure_ascii=False)
-            process.stdin.write((line or os.fsencode(request)) + b"\n")
-            process.stdin.flush()
-            return json.loads(process.stdout.readline().decode())
-
-        yield ask
-        process.stdin.close()
-        assert (process.stdout.read(), process.wait()) == (b"", 0)
+    return write_samples("office_samples.py", tmp_path_factory.mktemp("files"))
 
 
 @pytest.fixture(scope="module")
 def ask(folder):
-    yield from server(folder)
+    with server(folder) as asking:
+        yield asking
 
 
 @pytest.fixture
 def ask_with_little_memory(folder):
-    yield from server(folder, "--memory-mb", "48")
+    with server(folder, "--memory-mb", "48") as asking:
+        yield asking
 
 
 def launch(folder, *arguments, **variables):
@@ -58,6 +38,7 @@ def launch(folder, *arguments, **variables):
     return done.returncode, done.stdout.decode(), done.stderr.decode()
 
 
+ARTICLE = "The morning ferry leaves the north pier at seven, and calls at both islands before noon."
 HTML = {
     "main": (
         "<nav>Menu</nav><p>Side</p><div role=main><h2>Caf&eacute;<a class=headerlink>¶</a></h2>"
@@ -66,7 +47,7 @@ HTML = {
     ),
     "navigation": ("<div class=navheader>Prev</div><p>Text<footer>Imprint</footer></body></html>More", "Text\n\nMore"),
     "lists": ("<ol start=3><li><p>a<ul><li>b</ul><li>c</ol><p>d", "3. a\n  - b\n4. c\n\nd"),
-    "table": ("<table><tr><th>a<th>b<tr><td><p>c<p>d<td>e|f</table>", "| a | b |\n| c d | e\\|f |"),
+    "table": ("<table><tr><th>a<th>b<tr><td><p>c<p>d<td>e|f</table>", "| a | b |\n|-|-|\n| c d | e\\|f |"),
     "layout": ("<table><tr><td>a<td><h1>b</h1>c</table>", "a\n\n# b\n\nc"),
     "code": ("<pre>\n# a\n  <b>b</b>\f\n```\n</pre>", "```\n# a\n  b\n\n    ```\n```"),
     "markup": ("<p># a<br>```b<br>---<p>c\f~~~<ul><li>## d</ul>", "\\# a\n\\```b\n\\---\n\nc\n\\~~~\n\n- \\## d"),
@@ -89,6 +70,40 @@ HTML = {
             "iso2022_jp": "ミツバチは春に花の蜜を集めます。",
         }.items()
     },
+    "row span": (
+        "<table><tr><th>Depot<th>Month<th>Vans<tr><td rowspan=2>Leeds<td>May<td>4<tr><td>June<td>6"
+        "<tr><td colspan=2>All<td>10</table>",
+        "| Depot | Month | Vans |\n|-|-|-|\n| Leeds | May | 4 |\n| Leeds | June | 6 |\n| All |  | 10 |",
+    ),
+    "header of two rows": (
+        "<table><caption>Fleet</caption><tr><td rowspan=2>Depot<td colspan=2>Vans<tr><td>2040<td>2041"
+        "<tr><td>Hull<td>3<td>5</table>",
+        "Fleet\n\n| Depot | Vans 2040 | Vans 2041 |\n|-|-|-|\n| Hull | 3 | 5 |",
+    ),
+    "no header": ("<table><tr><th>Mass<td>light<tr><th>Size<td>small</table>", "| Mass | light |\n| Size | small |"),
+    "struck": (
+        "<p>Rent is <del>80</del><ins>95</ins>, and pets are <s>not <b>ever</b></s> allowed"
+        "<span style='text-decoration: line-through'> indoors</span>.",
+        "Rent is 95, and pets are allowed.",
+    ),
+    "scripts": (
+        "<p>10<sup>−<b>3</b></sup> g, x<sup>n+1</sup>, 4<sup>th</sup>, CO<sub>2</sub>, 101<sub>2</sub>, "
+        "3<sup>1</sup>/<sub>4</sub> in, 2<sup>3</sup>5, in 1990<sup>[7]</sup>",
+        "10^−3 g, x^(n+1), 4th, CO2, 101_2, 3 1/4 in, 2^(3)5, in 1990[7]",
+    ),
+    "ruby": ("<p><ruby>東京<rp>(<rt>とうきょう<rp>)</ruby>へ", "東京へ"),
+    "MathML": (
+        "<p>Cut 2<math><semantics><mfrac><mn>3</mn><mn>4</mn></mfrac><annotation>x</annotation></semantics></math> or "
+        "<math><msqrt><msup><mi>𝑥</mi><mn>2</mn></msup><mo>+</mo><mn>1</mn></msqrt></math>",
+        "Cut 2 3/4 or √(x^2+1)",
+    ),
+    "labels": ("<ol type=a start=2><li>b<li value=5>e</ol><ol reversed><li>x<li>y</ol>", "b. b\ne. e\n\n2. x\n1. y"),
+    "open menu": (f"<nav><nav>Menu</nav><div><h1>Ferries</h1><p>{ARTICLE}", f"# Ferries\n\n{ARTICLE}"),
+    "outside main": (f"<main>Share</main><article>{ARTICLE}</article>", f"Share\n\n{ARTICLE}"),
+    "noscript": (f"<p>Loading<noscript><p>{ARTICLE}</p></noscript>", f"Loading\n\n{ARTICLE}"),
+    "hidden article": (f"<div style='display:none'>{ARTICLE}<span hidden>x</span></div>", ARTICLE),
+    "tabs": ("<div role=tabpanel>By bus</div><div role=tabpanel hidden>By tram</div>", "By bus\n\nBy tram"),
+    "XHTML": ("<html><head><title/><script src='a'/></head><body><p>Text</p></body></html>", "Text"),
     "utf-16": ("<p>蜂 🐝".encode("utf-16"), "蜂 🐝"),
 }
 
@@ -96,6 +111,27 @@ HTML = {
 @pytest.mark.parametrize("name", HTML)
 def test_html(ask, name):
     assert ask(f"{name}.html", HTML[name][0])["text"] == HTML[name][1]
+
+
+HEADINGS = {
+    "__init__": r"\_\_init\_\_",
+    "a*b*c": r"a\*b\*c",
+    "List<T>": r"List\<T>",
+    "`ls` and [a](b)": r"\`ls\` and [a]\(b)",
+    "&amp; \\* #": r"\&amp; \\* \#",
+    **{same: same for same in ("max_wal_size", "a * b * c", "x < y > z", "R&D; C# [1]", r"C:\tmp", "*args", "_a _b")},
+}
+
+
+@pytest.mark.parametrize("text", HEADINGS)
+def test_a_heading_escapes_only_what_commonmark_would_change(ask, text):
+    assert ask("heading.html", f"<h1>{html.escape(text)}</h1>")["text"] == f"# {HEADINGS[text]}"
+
+
+def test_a_file_that_loses_much_of_its_text_gets_a_warning(ask):
+    assert "warnings" not in ask("some.html", f"<p>{ARTICLE * 5}<p hidden>{ARTICLE}")
+    (warning,) = ask("much.html", f"<p>{ARTICLE}" + f"<p hidden>{ARTICLE}" * 3)["warnings"]
+    assert warning.startswith("Only 25 % of the file's text was kept")
 
 
 def test_a_pdf_has_headings_from_its_outline_paragraphs_and_every_page(ask):
@@ -120,7 +156,7 @@ def test_a_pdf_has_headings_from_its_outline_paragraphs_and_every_page(ask):
         "",
         "",
     ]
-    warning = "There are images but no text on pages 4-5; add a text layer with OCR"
+    warning = "OCR found no legible text in the image on pages 4-5; if it has any, add a text layer"
     assert answer == {"title": "Travel", "paged": True, "warnings": [warning]}
 
 
@@ -133,23 +169,24 @@ def test_a_pdf_without_an_outline_has_headings_by_size_and_loses_its_footers(ask
 
 def test_docx_in_reading_order(ask):
     text = (
-        "# Leave\n\n\\# of days: thirty\n\n| Kind | Days |\n| Sick leave | a\\|b |\n\n## Steps\n\n1. Ask\n2. Wait\n- Go"
+        "# Leave\n\n\\# of days: thirty\n\n| Kind | Days |\n|-|-|\n| Sick leave | a\\|b |"
+        "\n\n## Steps\n\n1. Ask\n2. Wait\n- Go"
         "\n\n```\nif sunny:\n    leave()\n```\n\nNow paid[^1]\n\n[^1]: In full\n\nIn a box"
     )
     assert ask("handbook.docx") == {"title": "Handbook", "text": text, "paged": False}
 
 
 def test_pptx_with_groups_tables_and_notes(ask):
-    text = "# Plan\n\n- Grow\n  - Slowly\n\nSmile.\n\f\n\f\nAbove, in a group\n\n| Year | 2030 |"
+    text = "# Plan\n\n- Grow\n  - Slowly\n\nSmile.\n\f\n\f\n# Slide 3\n\nAbove, in a group\n\n| Year | 2030 |"
     assert ask("plan.pptx") == {"text": text, "paged": True}
 
 
 def test_xlsx_has_a_heading_for_each_sheet(ask):
     answer = ask("two.xlsx")
     assert answer["text"].startswith(
-        '# Items\n\n| name | count | when | more |\n| Tea, "grün" loose | 3 | 2026-01-02 |'
+        '# Items\n\n| name | count | when | more |\n|-|-|-|-|\n| Tea, "grün" loose | 3 | 2026-01-02 |'
     )
-    assert answer["text"].endswith("\n\n# Prices\n\n|  | free |")
+    assert answer["text"].endswith("\n\n# Prices\n\n| free |")
     assert "Formulas without a saved value" in answer["warnings"][0]
 
 

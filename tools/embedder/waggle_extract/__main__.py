@@ -1,8 +1,9 @@
-"""Prints the text of a PDF, DOCX, PPTX, HTML or xlsx file as Markdown."""
+"""Prints the text of a PDF, Office, OpenDocument, RTF, HTML, EPUB, mail, notebook or image file as Markdown."""
 
 import argparse
 import ipaddress
 import json
+import math
 import signal
 import socket
 import sys
@@ -10,15 +11,20 @@ from collections.abc import Callable
 from functools import partial
 from pathlib import Path
 
+from . import TEXT_VERSION
 from .errors import ExtractError
-from .formats import extract, open_file, real_format
+from .formats import claimed_by, extract, open_file, real_format
 from .isolation import Limits, run_limited
+from .markdown import to_markdown
 from .service import Service, listen
+from .strict_ooxml import as_transitional
 from .xlsx_reader import sheet_as_csv
 
 EXIT_BAD_FILE = 65  # EX_DATAERR of sysexits.h
 # The readers recurse, and libxml2 nests elements 2,048 deep.
 RECURSION_DEPTH_MAX = 10_000
+# A node waits 30 s for an upload's text, and should get the pages that OCR has read by then.
+SERVICE_OCR_SECONDS = 20
 
 
 def positive(parse: Callable[[str], float]) -> Callable[[str], float]:
@@ -56,10 +62,12 @@ def parse_options() -> argparse.Namespace:
     add = parser.add_argument
     add("file", metavar="FILE", nargs="?")
     add("--serve", action="store_true", help="instead of FILE: answer each JSON line on stdin with one on stdout")
-    add("--csv", action="store_true", help="print one sheet of an xlsx file as CSV")
+    add("--csv", action="store_true", help="print one sheet of an xlsx or xlsm file as CSV")
     add("--sheet", metavar="NAME", help="the sheet for --csv, if several have data")
     add("--timeout-seconds", metavar="N", type=positive(float), default=120, help="for each file (default: 120)")
     add("--memory-mb", metavar="N", type=positive(int), default=1024, help="for each file (default: 1024)")
+    ocr_help = f"for each file; 0 turns OCR off (default: until the timeout; {SERVICE_OCR_SECONDS} with --listen)"
+    add("--ocr-seconds", metavar="N", type=float, help=ocr_help)
     add("--listen", action="store_true", help="instead of FILE: answer POST /v1/extract, for a node's uploads")
     loopback = ipaddress.ip_address("127.0.0.1")
     add("--host", metavar="ADDRESS", type=ipaddress.ip_address, default=loopback, help="(default: 127.0.0.1)")
@@ -72,6 +80,10 @@ def parse_options() -> argparse.Namespace:
     check_service_options(parser, options)
     if options.sheet is not None and not options.csv:
         parser.error("--sheet needs --csv")
+    if options.ocr_seconds is None:
+        options.ocr_seconds = SERVICE_OCR_SECONDS if options.listen else math.inf
+    if not options.ocr_seconds >= 0:
+        parser.error("--ocr-seconds must be 0 or more")
     return options
 
 
@@ -82,14 +94,14 @@ def encoded(answer: dict[str, object]) -> bytes:
 def text_answer(path: str, claimed: str) -> bytes:
     document = extract(path, claimed)
     optional = {"title": document.title, "warnings": document.warnings}
-    return encoded({"text": document.text(), "paged": document.paged} | {k: v for k, v in optional.items() if v})
+    return encoded({"text": to_markdown(document), "paged": document.paged} | {k: v for k, v in optional.items() if v})
 
 
 def csv_answer(path: str, sheet: str | None) -> bytes:
     with open_file(path) as file:
         if (kind := real_format(file, "xlsx")) != "xlsx":
             raise ExtractError("broken", f"The file's content is {kind.upper()}, not a workbook; save it as xlsx")
-        text, warnings = sheet_as_csv(file, sheet)
+        text, warnings = sheet_as_csv(as_transitional(file), sheet)
     return encoded({"text": text, "warnings": warnings})
 
 
@@ -112,7 +124,7 @@ def write(output: bytes) -> None:
 
 
 def serve(limits: Limits) -> None:
-    write(encoded({"ready": True}) + b"\n")
+    write(encoded({"ready": True, "version": TEXT_VERSION}) + b"\n")
     for line in sys.stdin.buffer:
         write(answer_to(line, limits) + b"\n")
 
@@ -128,7 +140,7 @@ def open_listener(options: argparse.Namespace) -> socket.socket:
 
 def print_file(options: argparse.Namespace, limits: Limits) -> None:
     path = options.file
-    claimed = "html" if Path(path).suffix.lower() in (".html", ".htm", ".xhtml") else ""
+    claimed = claimed_by(path)
     job = partial(csv_answer, path, options.sheet) if options.csv else partial(text_answer, path, claimed)
     prefix = f"waggle-extract: {path if path.isprintable() else repr(path)}:"
     try:
@@ -146,7 +158,7 @@ def main() -> None:
         signal.signal(number, signal.SIG_DFL)
     sys.setrecursionlimit(RECURSION_DEPTH_MAX)
     options = parse_options()
-    limits = Limits(options.timeout_seconds, options.memory_mb)
+    limits = Limits(options.timeout_seconds, options.memory_mb, options.ocr_seconds)
     if options.serve:
         serve(limits)
     elif options.listen:

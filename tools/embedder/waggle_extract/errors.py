@@ -4,6 +4,8 @@ from typing import Literal
 
 Reason = Literal["scanned", "encrypted", "broken", "too_large", "timeout", "memory"]
 
+TEXT_BYTES_MAX = 16 * 1024 * 1024
+
 
 class ExtractError(Exception):
     """The message is one sentence with the cause and the remedy. It leaves naming the file to the caller."""
@@ -19,3 +21,7 @@ def broken(cause: str) -> ExtractError:
 
 def encrypted() -> ExtractError:
     return ExtractError("encrypted", "The file is encrypted; save a copy without a password")
+
+
+def too_large() -> ExtractError:
+    return ExtractError("too_large", f"The file has more than {TEXT_BYTES_MAX >> 20} MiB of text; split it")

@@ -1,30 +1,52 @@
 """Opens a file, decides its format by its content, and hands it to that format's reader."""
 
-import mmap
 import os
 import re
 import stat
 import zipfile
 from collections.abc import Callable
+from pathlib import PurePath
 from typing import BinaryIO
 
 from lxml import etree
 
+from .document import Document
 from .docx_reader import read_docx
+from .eml_reader import read_eml
+from .epub_reader import read_epub
 from .errors import ExtractError, broken, encrypted
 from .html_reader import read_html
-from .markdown import Document
+from .image_reader import read_image
+from .mail import Attachments, Message
+from .markup_tree import parse_xml
+from .msg_reader import is_msg, read_msg
+from .notebook_reader import read_notebook
+from .odf_reader import read_odf
 from .pdf_reader import read_pdf
 from .pptx_reader import read_pptx
+from .rtf_reader import read_rtf
+from .strict_ooxml import as_transitional
 from .xlsx_reader import read_xlsx
 
-READERS: dict[str, Callable[[BinaryIO], Document]] = {
+READERS: dict[str, Callable[[BinaryIO], Document | Message]] = {
     "pdf": read_pdf,
     "docx": read_docx,
     "pptx": read_pptx,
-    "html": read_html,
     "xlsx": read_xlsx,
+    "html": read_html,
+    "odf": read_odf,
+    "rtf": read_rtf,
+    "epub": read_epub,
+    "eml": read_eml,
+    "msg": read_msg,
+    "ipynb": read_notebook,
+    "image": read_image,
 }
+SIGNATURES = {b"%PDF-": "pdf", b"{\\rtf": "rtf"}
+SIGNATURES |= dict.fromkeys((b"II*\0", b"MM\0*", b"II+\0", b"MM\0+", b"\x89PNG\r\n", b"\xff\xd8\xff"), "image")
+# The formats that have no signature.
+ENDINGS = {".html": "html", ".htm": "html", ".xhtml": "html", ".eml": "eml", ".ipynb": "ipynb"}
+MEDIA_TYPES = {"text/html": "html", "message/rfc822": "eml", "application/x-ipynb+json": "ipynb"}
 OFFICE_FOLDERS = {"word": "docx", "ppt": "pptx", "xl": "xlsx"}
 OLE_SIGNATURE = bytes.fromhex("d0cf11e0a1b11ae1")
 HTML_TAG = re.compile(rb"<(!doctype\s+html|html|head|body|title|table|div|h1|p)[\s>]", re.I)
@@ -43,57 +65,84 @@ def open_file(path: str) -> BinaryIO:
     return open(descriptor, "rb")
 
 
+def claimed_by(name: str) -> str:
+    return ENDINGS.get(PurePath(name).suffix.lower(), "")
+
+
 def real_format(file: BinaryIO, claimed: str) -> str:
-    """Only HTML has no signature, so `claimed` decides only whether other text is taken for HTML."""
-    start = os.pread(file.fileno(), 4096, 0)
+    """`claimed` decides only among the formats that have no signature."""
+    start = file.read(4096)
+    if not start and claimed != "html":
+        raise ExtractError("broken", "The file has 0 bytes; copy or download it again")
     if start.startswith(b"PK"):
-        return _office_format(file)
+        return _zip_format(file)
     if start.startswith(OLE_SIGNATURE):
-        with mmap.mmap(file.fileno(), 0, prot=mmap.PROT_READ) as content:
-            if content.find("EncryptedPackage".encode("utf-16-le")) >= 0:
-                raise encrypted()
-        raise ExtractError("broken", "The file has the format of Office 97-2003; save it as DOCX, PPTX or xlsx")
+        return _ole_format(file)
+    if found := next((kind for signature, kind in SIGNATURES.items() if start.startswith(signature)), None):
+        return found
+    if claimed in ("eml", "ipynb"):
+        return claimed
     before, signature, _ = start[:1024].partition(b"%PDF-")
     if signature and not HTML_TAG.search(before):
         return "pdf"
     if claimed == "html" or HTML_TAG.search(start.replace(b"\0", b"")):
         return "html"
-    raise _unknown_format() if start else ExtractError("broken", "The file has 0 bytes; copy or download it again")
+    raise _unknown_format()
 
 
 def _unknown_format() -> ExtractError:
-    return ExtractError("broken", "The file's content is not PDF, DOCX, PPTX, HTML or xlsx; save it as one of these")
+    message = "The file's content is not PDF, HTML, or another format that can be read; save it as one of these"
+    return ExtractError("broken", message)
 
 
-def _office_format(file: BinaryIO) -> str:
+def _ole_format(file: BinaryIO) -> str:
+    if is_msg(file):
+        return "msg"
+    file.seek(0)
+    if "EncryptedPackage".encode("utf-16-le") in file.read():
+        raise encrypted()
+    raise ExtractError("broken", "The file has the format of Office 97-2003; save it as DOCX, PPTX or xlsx")
+
+
+def _zip_format(file: BinaryIO) -> str:
     try:
         members = zipfile.ZipFile(file).infolist()
     except zipfile.BadZipFile as error:
         raise broken("The file's ZIP archive is damaged or incomplete") from error
-    if any(member.flag_bits & 1 for member in members):
+    names = [member.filename for member in members]
+    if any(member.flag_bits & 1 for member in members) or "encrypted-package" in names:
         raise encrypted()
-    for member in members:
-        if found := OFFICE_FOLDERS.get(member.filename.partition("/")[0]):
+    if "META-INF/container.xml" in names:
+        return "epub"
+    if "content.xml" in names:
+        return "odf"
+    for name in names:
+        if found := OFFICE_FOLDERS.get(name.partition("/")[0]):
             return found
     raise _unknown_format()
 
 
 def _office_title(file: BinaryIO) -> str:
     try:
-        properties = zipfile.ZipFile(file).read("docProps/core.xml")
-        return str(etree.fromstring(properties, etree.XMLParser(resolve_entities=False)).findtext("{*}title", ""))
+        return str(parse_xml(zipfile.ZipFile(file).read("docProps/core.xml")).findtext("{*}title", ""))
     except (KeyError, etree.XMLSyntaxError):
         return ""
 
 
-def extract(path: str, claimed: str) -> Document:
-    with open_file(path) as file:
-        kind = real_format(file, claimed)
-        file.seek(0)
-        document = READERS[kind](file)
-        stated = _office_title(file) if kind in OFFICE_FOLDERS.values() else ""
-    titles, document.title = (stated, document.title), ""
+def _read(file: BinaryIO, claimed: str, attachments: Attachments) -> Document:
+    kind = real_format(file, claimed)
+    file.seek(0)
+    content = READERS[kind](as_transitional(file) if kind in OFFICE_FOLDERS.values() else file)
+    document = attachments.write(content) if isinstance(content, Message) else content
+    document.check_coverage()
+    titles, document.title = (_office_title(file) if kind in OFFICE_FOLDERS.values() else "", document.title), ""
     for title in titles:
         if not DEFAULT_TITLE.fullmatch(title.strip()):
             document.offer_title(title)
     return document
+
+
+def extract(path: str, claimed: str) -> Document:
+    attachments = Attachments(lambda attached, name, outer: _read(attached, claimed_by(name), outer))
+    with open_file(path) as file:
+        return _read(file, claimed, attachments)

@@ -1,93 +1,112 @@
-"""The result of an extraction, which every format's reader builds block by block."""
+"""Writes a document as GitHub-flavoured Markdown. Only a page break makes a form feed, and only a heading a heading."""
 
 import re
-import textwrap
-from collections.abc import Iterable
+import unicodedata
+from html.entities import html5
 
-from .errors import ExtractError
+from .document import Block, Code, Document, Heading, Item, Markup, PageBreak, Paragraph, Table
+from .errors import TEXT_BYTES_MAX, too_large
 
-TEXT_BYTES_MAX = 16 * 1024 * 1024
-TITLE_CHARACTERS_MAX = 500
-
-INVISIBLE = re.compile("[\0-\x08\x0e-\x1f\x7f-\x84\x86-\x9f\xad\u200b\ud800-\udfff\ufeff\ufffe\uffff]")
-INLINE_DATA = re.compile(r"(data:[\w.+/-]{0,80}(?:;[\w=.-]{1,40}){0,4};base64,)[\w+/=%-]{64,}", re.A)
-# A heading, a fence, or a line that would underline a heading or open front matter.
-MARKUP = re.compile(r"(#+|=+)(\s|$)|```|~~~|-+$|<!--")
+# A heading, a fence, or a line that would underline a heading or open front matter or a comment.
+BLOCK_MARKUP = re.compile(r"^(?=(?:#+|=+)(?: |$)|```|~~~|-+$|<!--)", re.M)
 INNER_FENCE = re.compile(r"^(?= {0,3}```)", re.M)
+FENCE = re.compile(r"^ {0,3}(`{3,}|~{3,})(.*)$", re.M)
+PUNCTUATION = r"[!-/:-@\[-`{-~]"
+# What opens an escape, a character reference, HTML, an autolink, a link or a heading's closing sequence.
+INLINE_MARKUP = re.compile(
+    rf"\\(?={PUNCTUATION})|&(?=#\d{{1,7}};|#[xX][\da-fA-F]{{1,6}};|(?P<entity>\w+;))"
+    r"|<(?=/?[A-Za-z][A-Za-z\d-]*(?: +[A-Za-z_:][^<>]*)? */?>|[!?][^>]*>|[^\s<>]+[:@][^\s<>]*>)"
+    r"|(?<=\])\((?=.*\))|(?<!\S)#(?=#*$)"
+)
 
 
-def visible(text: str) -> str:
-    text = INVISIBLE.sub("", text)
-    return INLINE_DATA.sub(r"\1…", text) if ";base64," in text else text
+def _is_punctuation(character: str) -> bool:
+    return unicodedata.category(character)[0] in "PS"
 
 
-def one_line(text: str) -> str:
-    return " ".join(visible(text).split())
+def _paired_runs(text: str, mark: str) -> set[int]:
+    """The positions of the runs of `*` or `_` that could open or close emphasis, by CommonMark's flanking rules."""
+    openers, closers = [], []
+    padded = f" {text} "
+    for run in re.finditer(f"[{mark}]+", text):
+        before, after = padded[run.start()], padded[run.end() + 1]
+        left = after != " " and (not _is_punctuation(after) or before == " " or _is_punctuation(before))
+        right = before != " " and (not _is_punctuation(before) or after == " " or _is_punctuation(after))
+        if left and (mark == "*" or not right or _is_punctuation(before)):
+            openers.append(range(*run.span()))
+        if right and (mark == "*" or not left or _is_punctuation(after)):
+            closers.append(range(*run.span()))
+    if not openers or not closers:
+        return set()
+    paired = [run for run in openers if run[0] < closers[-1][0]] + [run for run in closers if run[0] > openers[0][0]]
+    return {position for run in paired for position in run}
 
 
-def _plain_lines(text: str) -> list[str]:
-    return [f"\\{line}" if MARKUP.match(line) else line for line in map(one_line, text.splitlines()) if line]
+def _literal(text: str) -> str:
+    """Escapes what CommonMark would change in a heading, and nothing else."""
+    marks = {each.start() for each in INLINE_MARKUP.finditer(text) if (each["entity"] or "amp;") in html5}
+    marks |= _paired_runs(text, "*") | _paired_runs(text, "_")
+    ticks = re.findall("`+", text)
+    if len(set(ticks)) < len(ticks):
+        marks |= {each.start() for each in re.finditer("`", text)}
+    return "".join(f"\\{character}" if index in marks else character for index, character in enumerate(text))
 
 
-class Document:
-    """Blocks without text are dropped. Only `page_break` makes a form feed, and only `heading` a heading."""
+def _plain(text: str) -> str:
+    return BLOCK_MARKUP.sub(r"\\", text)
 
-    def __init__(self, paged: bool = False) -> None:
-        self.paged = paged
-        self.warnings: list[str] = []
-        self.title = ""
-        self._parts: list[str] = []
-        self._bytes = 0
-        self._last_kind = ""
-        self._has_text = False
 
-    def offer_title(self, title: str) -> None:
-        """The first one that is not empty counts."""
-        self.title = self.title or one_line(title)[:TITLE_CHARACTERS_MAX]
+def _with_fences_closed(text: str) -> str:
+    opened = ""
+    for fence, rest in FENCE.findall(text):
+        if not opened and "`" not in rest:
+            opened = fence
+        elif opened and fence.startswith(opened) and not rest.strip():
+            opened = ""
+    return f"{text}\n{opened}" if opened else text
 
-    def heading(self, level: int, text: str) -> None:
-        if line := one_line(text):
-            self._add("heading", "#" * min(max(level, 1), 6) + " " + re.sub(r"(?<!\S)(?=#+$)", r"\\", line))
 
-    def paragraph(self, text: str) -> None:
-        self._add("paragraph", "\n".join(_plain_lines(text)))
+def _table(table: Table) -> str:
+    lines = ["| " + " | ".join(cell.replace("|", "\\|") for cell in row) + " |" for row in table.rows]
+    if table.has_header:
+        lines.insert(1, "|" + "-|" * len(table.rows[0]))
+    return "\n".join(lines)
 
-    def item(self, text: str, depth: int = 0, marker: str = "-") -> None:
-        if lines := _plain_lines(text):
+
+def _written(block: Block) -> str:
+    match block:
+        case Heading(text, level):
+            return f"{'#' * min(max(level, 1), 6)} {_literal(text)}"
+        case Paragraph(text):
+            return _plain(text)
+        case Item(text, depth, marker):
             indent = "  " * min(depth, 8)
-            self._add("item", f"{indent}{marker} " + f"\n{indent}  ".join(lines))
+            label = f"{marker} " if marker == "-" else _plain(f"{marker} ")
+            return indent + label + _plain(text).replace("\n", f"\n{indent}  ")
+        case Code(text):
+            return f"```\n{INNER_FENCE.sub('    ', text)}\n```"
+        case Markup(text):
+            return _with_fences_closed(text)
+        case Table():
+            return _table(block)
+        case PageBreak():
+            return "\f\n"
 
-    def row(self, cells: Iterable[str]) -> None:
-        texts = [one_line(cell).replace("|", "\\|") for cell in cells]
-        while texts and not texts[-1]:
-            texts.pop()
-        if texts:
-            self._add("row", f"| {' | '.join(texts)} |")
 
-    def end_block(self) -> None:
-        """The next row or item starts another table or list."""
-        self._last_kind = self._last_kind and "ended"
+def _separator(above: Block, block: Block) -> str:
+    if isinstance(above, PageBreak):
+        return ""
+    continues_list = isinstance(above, Item) and isinstance(block, Item) and not block.starts_list
+    return "\n" if continues_list or isinstance(block, PageBreak) else "\n\n"
 
-    def preformatted(self, text: str) -> None:
-        lines = "\n".join(line.rstrip() for line in visible(text).splitlines())
-        if code := textwrap.dedent(lines).strip("\n"):
-            self._add("code", f"```\n{INNER_FENCE.sub('    ', code)}\n```")
 
-    def page_break(self) -> None:
-        self._append("\n\f\n" if self._last_kind else "\f\n")
-        self._last_kind = ""
-
-    def text(self) -> str:
-        return "".join(self._parts) if self._has_text else ""
-
-    def _add(self, kind: str, block: str) -> None:
-        if block:
-            continues = kind == self._last_kind and kind in ("item", "row")
-            self._append(("\n" if continues else "\n\n" if self._last_kind else "") + block)
-            self._last_kind, self._has_text = kind, True
-
-    def _append(self, part: str) -> None:
-        self._bytes += len(part.encode())
-        if self._bytes > TEXT_BYTES_MAX:
-            raise ExtractError("too_large", f"The file has more than {TEXT_BYTES_MAX >> 20} MiB of text; split it")
-        self._parts.append(part)
+def to_markdown(document: Document) -> str:
+    if all(isinstance(block, PageBreak) for block in document.blocks):
+        return ""
+    parts, size = [], 0
+    for above, block in zip([PageBreak(), *document.blocks], document.blocks, strict=False):
+        parts.append(_separator(above, block) + _written(block))
+        size += len(parts[-1].encode())
+        if size > TEXT_BYTES_MAX:
+            raise too_large()
+    return "".join(parts)

@@ -1,73 +1,29 @@
-"""Gets the lines of a PDF's pages and its outline from PDFium."""
+"""Reads a PDF: its text layer, and by OCR the pages that have none to speak of."""
 
 import contextlib
-import ctypes
 import math
-import re
 from collections import defaultdict
-from itertools import groupby
 from typing import Any, BinaryIO
 
 import pypdfium2
 from pypdfium2 import raw
 
-from .errors import ExtractError, broken, encrypted
-from .markdown import TEXT_BYTES_MAX, Document, one_line
-from .pdf_layout import HYPHEN, Bookmark, Line, write_pages
+from .document import Document, one_line
+from .errors import TEXT_BYTES_MAX, broken, encrypted, too_large
+from .ocr import IMAGE_SIDE_MAX
+from .pdf_aligned_tables import with_aligned_tables
+from .pdf_forms import add_entries
+from .pdf_graphics import read_graphics
+from .pdf_headings import Bookmark
+from .pdf_layout import write_pages
+from .pdf_lines import Line
+from .pdf_ruled_tables import with_ruled_tables
+from .pdf_text import read_text
+from .scans import page_list, read_scans
 
-# PDFium replaces a hyphen at the end of a line, and the line break, with one of these two characters.
-LINE = re.compile("[^\r\n\x02\ufffe]+[\x02\ufffe]?")
-MONOSPACE_FONT = re.compile(rb"mono(?!type)|courier|consol|menlo|cmtt|sftt|typewriter", re.I)
-LIGATURES = str.maketrans({"ﬀ": "ff", "ﬁ": "fi", "ﬂ": "fl", "ﬃ": "ffi", "ﬄ": "ffl"})
-LEADER = re.compile(r"(?: ?\.){6,} ?")  # The dots in a table of contents.
-MARGIN_SHARE = 0.08
-RANGES_MAX = 50
-
-
-def _is_monospace(characters: Any, index: int) -> bool:
-    name = ctypes.create_string_buffer(256)
-    raw.FPDFText_GetFontInfo(characters, index, name, len(name), None)
-    return bool(MONOSPACE_FONT.search(name.value))
-
-
-def _line(characters: Any, text: str, first: int, last: int, page_box: tuple[float, ...]) -> Line:
-    """Positions are measured along and across the text's direction, so that rotated pages read like others."""
-    matrix, x, y, box = raw.FS_MATRIX(), ctypes.c_double(), ctypes.c_double(), raw.FS_RECTF()
-    middle = (first + last) // 2
-    middle -= middle > first and raw.FPDFText_IsGenerated(characters, middle) == 1
-    raw.FPDFText_GetMatrix(characters, middle, matrix)
-    size = abs(raw.FPDFText_GetFontSize(characters, middle)) * math.hypot(matrix.c, matrix.d)
-    angle = math.atan2(matrix.b, matrix.a)
-    cos, sin = math.cos(angle), math.sin(angle)
-    raw.FPDFText_GetCharOrigin(characters, first, x, y)
-    raw.FPDFText_GetLooseCharBox(characters, last, box)
-    _, bottom, _, top = page_box
-    return Line(
-        text=text,
-        left=x.value * cos + y.value * sin,
-        right=max(box.left * cos, box.right * cos) + max(box.top * sin, box.bottom * sin),
-        y=y.value * cos - x.value * sin,
-        size=max(round(size, 1), 1),
-        monospace=all(_is_monospace(characters, index) for index in (first, middle, last)),
-        in_margin=min(y.value - bottom, top - y.value) < (top - bottom) * MARGIN_SHARE,
-    )
-
-
-def _lines(page: Any) -> list[Line]:
-    characters, page_box = page.get_textpage(), page.get_bbox()
-    text = characters.get_text_range(errors="replace")
-    lines = []
-    pairs = 0  # PDFium counts UTF-16 units, of which some characters have two.
-    for found in LINE.finditer(text):
-        whole = found[0]
-        start = found.start() + pairs + len(whole) - len(whole.lstrip())
-        pairs += len(whole.encode("utf-16-le")) // 2 - len(whole)
-        end = found.start() + pairs + len(whole.rstrip()) - 1
-        if content := one_line(LEADER.sub(" … ", whole)).translate(LIGATURES):
-            first, last = (raw.FPDFText_GetCharIndexFromTextIndex(characters.raw, index) for index in (start, end))
-            content += HYPHEN if whole.endswith(("\x02", "\ufffe", HYPHEN)) else ""
-            lines.append(_line(characters.raw, content, first, last, page_box))
-    return lines
+STAMP_CHARACTERS_MAX = 200
+OUTLINED_PATHS_MIN = 100  # Text that was converted to curves.
+GARBLED_SHARE, GARBLED_CHARACTERS_MIN = 0.25, 40
 
 
 def _outline(pdf: Any) -> dict[int, list[Bookmark]]:
@@ -84,11 +40,42 @@ def _outline(pdf: Any) -> dict[int, list[Bookmark]]:
     return by_page
 
 
-def _page_list(numbers: list[int]) -> str:
-    runs = [[number for _, number in run] for _, run in groupby(enumerate(numbers), lambda pair: pair[1] - pair[0])]
-    names = [str(run[0]) if len(run) == 1 else f"{run[0]}-{run[-1]}" for run in runs]
-    more = " and others" if len(names) > RANGES_MAX else ""
-    return f"{'page' if len(numbers) == 1 else 'pages'} {', '.join(names[:RANGES_MAX])}{more}"
+class _Pages:
+    """The lists have the numbers of pages."""
+
+    def __init__(self) -> None:
+        self.lines: list[list[Line]] = []
+        self.scanned: list[int] = []
+        self.partly_garbled: list[int] = []
+        self.damaged: list[int] = []
+
+    def read(self, pdf: Any, number: int) -> None:
+        try:
+            with contextlib.closing(pdf[number - 1]) as page:
+                self.lines.append(self._lines(page, number))
+        except pypdfium2.PdfiumError:
+            self.lines.append([])
+            self.damaged.append(number)
+
+    def _lines(self, page: Any, number: int) -> list[Line]:
+        graphics = read_graphics(page)
+        text = read_text(page, graphics.horizontal)
+        if text.garbled > GARBLED_SHARE * text.characters:
+            self.scanned.append(number)
+            return with_aligned_tables(text.legible)
+        if text.garbled >= GARBLED_CHARACTERS_MIN:
+            self.partly_garbled.append(number)
+        is_picture = graphics.image_area > 0.5 * math.prod(page.get_size())
+        is_drawn = not text.characters and (graphics.image_area or graphics.paths >= OUTLINED_PATHS_MIN)
+        if is_drawn or (is_picture and text.characters < STAMP_CHARACTERS_MAX):
+            self.scanned.append(number)
+        add_entries(page, text.lines)
+        return with_aligned_tables(with_ruled_tables(text.lines, graphics) if text.is_upright else text.lines)
+
+
+def _picture(pdf: Any, number: int) -> Any:
+    with contextlib.closing(pdf[number - 1]) as page:
+        return page.render(scale=IMAGE_SIDE_MAX / max(page.get_size()), may_draw_forms=False).to_pil()
 
 
 def read_pdf(file: BinaryIO) -> Document:
@@ -98,33 +85,27 @@ def read_pdf(file: BinaryIO) -> Document:
         if error.err_code in (raw.FPDF_ERR_PASSWORD, raw.FPDF_ERR_SECURITY):
             raise encrypted() from error
         raise broken("The PDF is damaged or incomplete") from error
-    pages: list[list[Line]] = []
-    scanned, damaged = [], []
-    length = 0
+    pdf.init_forms()
+    document, pages, length = Document(paged=True), _Pages(), 0
     for number in range(1, len(pdf) + 1):
-        try:
-            page = pdf[number - 1]
-            lines = _lines(page)
-            if not lines and next(page.get_objects([raw.FPDF_PAGEOBJ_IMAGE]), None):
-                scanned.append(number)
-            page.close()
-        except pypdfium2.PdfiumError:
-            lines = []
-            damaged.append(number)
-        pages.append(lines)
-        length += sum(len(line.text) for line in lines)
-        if length > 2 * TEXT_BYTES_MAX:  # Enough for the document to refuse it.
-            break
-    if scanned and not length:
-        raise ExtractError("scanned", "The PDF has images but no text; add a text layer with an OCR program")
-    if damaged and not length:
+        pages.read(pdf, number)
+        length += sum(len(line.text) for line in pages.lines[-1])
+        if length > 2 * TEXT_BYTES_MAX:
+            raise too_large()
+    if pages.damaged and not length and not pages.scanned:
         raise broken("The PDF's pages are damaged")
-    document = Document(paged=True)
-    if scanned:
-        document.warnings.append(f"There are images but no text on {_page_list(scanned)}; add a text layer with OCR")
-    if damaged:
-        document.warnings.append(f"The PDF is damaged on {_page_list(damaged)}; save or download it again")
     with contextlib.suppress(UnicodeError):
         document.offer_title(pdf.get_metadata_value("Title"))
-    write_pages(document, pages, _outline(pdf))
+    if pdf.get_formtype() == raw.FORMTYPE_XFA_FULL:
+        document.warnings.append("The PDF is an XFA form, whose content was not read; print it to a new PDF")
+    # The process for OCR shares the file's position, so nothing is read from the file after it.
+    outline = _outline(pdf)
+    scans = read_scans(pages.scanned, lambda number: _picture(pdf, number), pages.lines)
+    scans.report(document, has_text=any(pages.lines))
+    if pages.partly_garbled:
+        where = page_list(pages.partly_garbled)
+        document.warnings.append(f"A font on {where} does not say what its characters are; export the PDF again")
+    if pages.damaged:
+        document.warnings.append(f"The PDF is damaged on {page_list(pages.damaged)}; save or download it again")
+    write_pages(document, pages.lines, outline)
     return document

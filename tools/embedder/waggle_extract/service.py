@@ -17,6 +17,7 @@ from http.server import BaseHTTPRequestHandler
 from typing import BinaryIO, NoReturn
 
 from .errors import ExtractError
+from .formats import MEDIA_TYPES
 from .isolation import Limits, run_limited
 
 HEAD_SECONDS_MAX, TRANSFER_SECONDS_MAX = 5, 30
@@ -102,7 +103,7 @@ class Exchange(BaseHTTPRequestHandler):
             self._receive(length, file)
             file.flush()
             signal.alarm(0)
-            claimed = "html" if self.headers.get_content_type() == "text/html" else ""
+            claimed = MEDIA_TYPES.get(self.headers.get_content_type(), "")
             self._end_with_client()
             return run_limited(partial(self._parse, f"/proc/self/fd/{file.fileno()}", claimed), limits)
 

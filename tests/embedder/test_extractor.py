@@ -80,6 +80,10 @@ HTML = {
         "<tr><td>Hull<td>3<td>5</table>",
         "Fleet\n\n| Depot | Vans 2040 | Vans 2041 |\n|-|-|-|\n| Hull | 3 | 5 |",
     ),
+    "repeated header": (
+        "<table><tr><td>Place<td>Vans<td>Vans<tr><td>Town<td>new<td>old<tr><td>Hull<td>3<td>5</table>",
+        "| Place Town | Vans new | Vans old |\n|-|-|-|\n| Hull | 3 | 5 |",
+    ),
     "no header": ("<table><tr><th>Mass<td>light<tr><th>Size<td>small</table>", "| Mass | light |\n| Size | small |"),
     "struck": (
         "<p>Rent is <del>80</del><ins>95</ins>, and pets are <s>not <b>ever</b></s> allowed"
@@ -102,6 +106,7 @@ HTML = {
     "outside main": (f"<main>Share</main><article>{ARTICLE}</article>", f"Share\n\n{ARTICLE}"),
     "noscript": (f"<p>Loading<noscript><p>{ARTICLE}</p></noscript>", f"Loading\n\n{ARTICLE}"),
     "hidden article": (f"<div style='display:none'>{ARTICLE}<span hidden>x</span></div>", ARTICLE),
+    "roles": ("<p role=banner>Site<main><p role=contentinfo>By sea</main>", "By sea"),
     "tabs": ("<div role=tabpanel>By bus</div><div role=tabpanel hidden>By tram</div>", "By bus\n\nBy tram"),
     "XHTML": ("<html><head><title/><script src='a'/></head><body><p>Text</p></body></html>", "Text"),
     "utf-16": ("<p>蜂 🐝".encode("utf-16"), "蜂 🐝"),

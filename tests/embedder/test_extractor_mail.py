@@ -67,6 +67,7 @@ def test_a_message_with_its_html_body_and_attachments(ask):
         ("text/plain; charset=iso-8859-1", "“5 €”".encode("cp1252"), "“5 €”"),
         ("text/plain; charset=us-ascii", "naïve".encode(), "naïve"),
         ("text/plain; charset=unknown-8bit", b"%PDF-1.4 <html>", "%PDF-1.4 <html>"),
+        ("text/plain", b"one\r\rtwo", "one\n\ntwo"),
         ("text/plain; format=flowed", b"one \r\nline\r\n# two", "one line\n\\# two"),
     ],
 )

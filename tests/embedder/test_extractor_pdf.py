@@ -42,6 +42,12 @@ def test_raised_and_struck_text(read):
     assert read(raised + struck + underlined + BODY + crossed) == [expected]
 
 
+def test_a_narrow_gap_keeps_two_numbers_apart(read):
+    page = "BT /Prose 10 Tf 72 700 Td [(Freight in ) (2040) -110 (3.5) ( tons)] TJ ET\n"
+    assert read(page) == ["Freight in 2040 3.5 tons"]
+    assert read(at(72, 700, "1") + at(90, 700, "4") + at(108, 700, "20")) == ["1 4 20"]
+
+
 def test_a_table_without_borders_keeps_its_empty_cells_and_gets_its_header_on_the_next_page(read):
     first = [("Day", "Item", "Debit", "Credit"), ("3 May", "Diesel", "61.20", ""), ("4 May", "Refund of", "", "18.00")]
     first += [("", "the deposit"), ("6 May", "Tolls", "9.50", "")]

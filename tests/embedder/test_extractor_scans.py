@@ -36,6 +36,11 @@ def test_a_picture(ask, name):
     assert ask(name) == {"text": LETTER, "paged": False, "warnings": [warning]}
 
 
+def test_a_page_with_illegible_lines_is_named(ask):
+    answer = ask("scrawled.png")
+    assert answer["text"] == LETTER and "left out lines on page 1" in answer["warnings"][1]
+
+
 def test_a_tiff_has_pages_and_tables(ask):
     answer = ask("fax.tiff")
     table = "| Ship | Arrived | Left |\n|-|-|-|\n| Aurora | 11.05 |  |\n| Meteor |  | 17.40 |"

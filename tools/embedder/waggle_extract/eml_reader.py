@@ -47,7 +47,7 @@ def _date(message: EmailMessage) -> str:
 
 
 def _text(part: Any) -> str:
-    text = decode_text(part.get_payload(decode=True) or b"", part.get_content_charset()).replace("\r\n", "\n")
+    text = re.sub("\r\n?", "\n", decode_text(part.get_payload(decode=True) or b"", part.get_content_charset()))
     if str(part.get_param("format", "")).lower() == "flowed":  # RFC 3676
         text = re.sub(r"(?<!^--) \n(?!\n)>*", "" if part.get_param("delsp") == "yes" else " ", text, flags=re.M)
     return text

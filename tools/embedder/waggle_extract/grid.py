@@ -146,7 +146,11 @@ def _is_record(first: dict[int, str], second: dict[int, str]) -> bool:
 
 def _subdivides(row: _Row, above: _Row) -> bool:
     """Whether the row only names the columns that cells of the header above span."""
-    spanned = {column - step for column, text in above.slots.items() if text is None for step in (0, 1)}
+    # Programs that cannot merge cells repeat the name.
+    covered = (column for column, text in above.slots.items() if text in (None, above.slots.get(column - 1)))
+    spanned = {column - step for column in covered for step in (0, 1)}
     own = {column: text for column, text in row.values().items() if text != above.slots.get(column)}
     names = {column for column, text in own.items() if not is_value(text)}
-    return len(names & spanned) > 1 and all(c in names and (c in spanned or c not in above.slots) for c in own)
+    is_repeated = None not in above.slots.values()  # Then every column has a name in both rows.
+    fits = (column in spanned or column not in above.slots or is_repeated for column in own)
+    return len(names & spanned) > 1 and names == own.keys() and all(fits)

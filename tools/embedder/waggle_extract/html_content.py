@@ -10,7 +10,7 @@ from .markup_tree import Element
 HEADINGS = frozenset(f"h{level}" for level in range(1, 7))
 NEVER_TEXT = ("script", "style", "title", "svg", "canvas", "iframe", "noembed", "video", "audio", "rt", "rp", "rtc")
 SKIPPED_TAGS = frozenset(("noscript", "template", "nav", "object", "select", "textarea"))
-SKIPPED_ROLES = frozenset(("navigation", "banner", "contentinfo", "search", "menu", "menubar", "toolbar"))
+SKIPPED_ROLES = frozenset(("navigation", "search", "menu", "menubar", "toolbar"))
 # Permalinks, tables of contents, line numbers and a formula's picture, as Sphinx, DocBook, MediaWiki, KaTeX and
 # common themes mark them.
 SKIPPED_CLASS = re.compile(
@@ -27,7 +27,7 @@ def _is_navigation(element: Element) -> bool:
     tag = element.tag
     if tag in SKIPPED_TAGS or element.get("role") in SKIPPED_ROLES or SKIPPED_CLASS.search(element.get("class", "")):
         return True
-    if tag == "footer":
+    if tag == "footer" or element.get("role") in ("banner", "contentinfo"):
         return next(element.iterancestors("article", "section", "main", "blockquote", "figure"), None) is None
     if tag == "button":  # Those of an accordion are its headings.
         return next(element.iterancestors(*HEADINGS, "dt"), None) is None

@@ -9,7 +9,6 @@ from typing import Any
 
 IMAGE_SIDE_MAX = 2000
 THREADS_MAX = 4
-SCORE_MIN = 0.7  # Of a line. A script that the model does not know gets less.
 UPRIGHT_SCORE_MIN = 0.85  # Of a page.
 PADDING = 0.4  # What a box has on both sides of its text, by its height.
 MODELS = {"Det": "PP-OCRv6_det_small.onnx", "Rec": "PP-OCRv6_rec_small.onnx"}
@@ -48,13 +47,12 @@ class Recogniser:
         settings: dict[str, object] = {f"{step}.model_path": str(folder / name) for step, name in MODELS.items()}
         settings |= {
             "Global.use_cls": False,
-            "Global.text_score": 0.0,
             "Global.max_side_len": IMAGE_SIDE_MAX,
             "Det.limit_type": "max",
             "Rec.rec_batch_num": 1,
             "EngineConfig.onnxruntime.intra_op_num_threads": threads,
         }
-        self._engine = rapidocr.RapidOCR(params=settings)
+        self._engine: Any = rapidocr.RapidOCR(params=settings)
 
     def read(self, image: Image) -> list[Recognised]:
         """The page may lie on its side, or upside down."""
@@ -65,14 +63,16 @@ class Recogniser:
             found, _ = self._pass(image)
         if found and _score(found) < UPRIGHT_SCORE_MIN:
             found = max(found, self._pass(image.rotate(180))[0], key=_score)
-        return [each for each in found if each.score >= SCORE_MIN]
+        return found
 
     def _pass(self, image: Image) -> tuple[list[Recognised], bool]:
-        result: Any = self._engine(image)
-        if not getattr(result, "txts", None):
+        # Calling the engine itself would hide the lines in which it knows no letter.
+        pixels, steps = self._engine.preprocess_img(self._engine.load_img(image))
+        places, _, result, _ = self._engine.run_ocr_steps(pixels, steps)
+        if not result.txts:
             return [], False
         # The corners go clockwise from the top left.
-        boxes = result.boxes.tolist()
+        boxes = places.boxes.tolist()
         widths, heights = ([math.dist(box[0], box[corner]) for box in boxes] for corner in (1, 3))
         slopes = [
             math.atan2(box[1][1] - box[0][1], box[1][0] - box[0][0])
@@ -84,10 +84,7 @@ class Recogniser:
         for box, width, height, text, score in zip(boxes, widths, heights, result.txts, result.scores, strict=True):
             x, y = (sum(corner[axis] for corner in box) / 4 for axis in (0, 1))
             across, down = x * math.cos(skew) + y * math.sin(skew), y * math.cos(skew) - x * math.sin(skew)
-            if text.strip():
-                reach = max(width - PADDING * height, width / 2) / 2
-                left, right = across - reach, across + reach
-                found.append(
-                    Recognised(text.strip(), left, right, down, max(height, 1), y / image.height, float(score))
-                )
+            left, right = (across + side * max(width - PADDING * height, width / 2) / 2 for side in (-1, 1))
+            certainty = float(score) if text.strip() else 0
+            found.append(Recognised(text.strip(), left, right, down, max(height, 1), y / len(pixels), certainty))
         return found, sum(heights) > sum(widths)

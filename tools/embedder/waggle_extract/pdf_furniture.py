@@ -13,7 +13,7 @@ PAGE_NUMBER = re.compile(
     rf"\b{PAGE_WORD} ?{NUMBER}\b ?页?|^[-–— ]*{NUMBER}[-–— ]*(?:$|[|•·\t])|[|•·\t] ?{NUMBER}$", re.I
 )
 PAGE_OFFSET_MAX = 1000  # Beside other text, a larger number that goes up by one is that of an invoice.
-CONTENTS_ENTRY = re.compile(r"(.*\w.*?)(?: ?… ?|\t)(\d{1,4}|[ivxl]{1,7})")
+CONTENTS_ENTRY = re.compile(r"(.+)[…\t] ?(\d{1,4}|[ivxl]{1,7})")
 CONTENTS_TITLE = re.compile(r"(table of )?contents|inhalt(sverzeichnis)?|sommaire|[ií]ndice|目[录錄次]", re.I)
 
 

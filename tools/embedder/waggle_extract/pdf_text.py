@@ -5,8 +5,10 @@ import math
 import re
 from bisect import bisect_left
 from collections import Counter, defaultdict
+from collections.abc import Iterator
 from dataclasses import dataclass
-from itertools import groupby
+from itertools import groupby, pairwise
+from statistics import median
 from typing import Any
 
 from pypdfium2 import raw
@@ -20,9 +22,12 @@ BREAKING_HYPHENS = "\x02\ufffe"
 WORD = re.compile(f"([ \t\r\n\xa0]*)([^ \t\r\n\xa0{BREAKING_HYPHENS}]+[{BREAKING_HYPHENS}]?)")
 MONOSPACE_FONT = re.compile(r"mono(?!type)|courier|consol|menlo|cmtt|sftt|typewriter")
 BOLD_FONT = re.compile(r"bold|black|heavy|demi|medi(?!um)|cmbx|sfbx|[-.]bd?$")
-# Where an exponent may hide, where letters may be reversed, and the characters of symbol fonts.
 RIGHT_TO_LEFT = re.compile("[\u0590-\u08ff]")
-NEEDS_CARE = re.compile(r".\d.|[\u0590-\u08ff\uf020-\uf0ff]")
+# Where an exponent or a space may hide, where letters may be reversed, and the characters of symbol fonts.
+NEEDS_CARE = re.compile(r".\d|\d[^\W\d]|[a-zà-ÿ]{13}|[a-z][A-Z]|[\u0590-\u08ff\uf020-\uf0ff]")
+FIRST_UNSPACED = "\u0590"  # From here on, a gap between glyphs does not tell of a space.
+NARROW_SPACE, LETTER_SPACING_MAX = 0.09, 0.3  # In ems.
+PLAUSIBLE = re.compile(r"[a-z]{2}|^[-+(\x03]?\d[\d.,]+[%)]?$")
 NO_CHARACTER = re.compile("[\ue000-\uefff\ufffd]")
 
 
@@ -69,13 +74,17 @@ class _Characters:
         raw.FPDFText_GetCharOrigin(self._raw, index, self._x, self._y)
         return self._x.value, self._y.value
 
-    def is_garbled(self, start: int, end: int) -> bool:
-        """Old fonts have no Unicode mapping either, but their codes are ASCII, and give small letters."""
-        text = self.text[start:end]
-        if len(text) < 3 or 2 * sum(map(str.islower, text)) >= len(text):
-            return False
-        is_unmapped = raw.FPDFText_HasUnicodeMapError(self._raw, (start + end) // 2) == 1
-        return is_unmapped or len(NO_CHARACTER.findall(text)) > 2
+    def mark_garbled(self, words: list[_Placed]) -> None:
+        """Old fonts have no Unicode mapping either, but their codes are ASCII, so they give words and figures."""
+        unmapped: defaultdict[str, list[_Placed]] = defaultdict(list)
+        for each in (each for each in words if each.end - each.start > 2):
+            middle = (each.start + each.end) // 2
+            if raw.FPDFText_HasUnicodeMapError(self._raw, middle) == 1 or NO_CHARACTER.search(each.word.text):
+                unmapped[self.font(middle)].append(each)
+        for same_font in unmapped.values():
+            odd = [each for each in same_font if not PLAUSIBLE.search(each.word.text)]
+            for each in odd if len(odd) > 0.7 * len(same_font) else ():
+                each.is_garbled = True
 
     def place(self, start: int, end: int, text: str) -> _Placed:
         matrix, box = self._matrix, self._box
@@ -100,9 +109,7 @@ class _Characters:
             return placed.angle == 0 or placed.end - placed.start < 2
         return abs(self.origin(placed.end - 1)[1] - placed.word.y) < 0.05 * placed.word.size
 
-    def parts(self, whole: _Placed, strikes: list[Rule]) -> list[_Placed]:
-        """Looks at each glyph, which costs several times as much as looking at the word."""
-        parts: list[_Placed] = []
+    def _glyphs(self, whole: _Placed) -> Iterator[_Placed]:
         for _, same in groupby(range(whole.start, whole.end), self.origin):
             indexes = list(same)
             text = self.text[indexes[0] : indexes[-1] + 1]
@@ -110,15 +117,30 @@ class _Characters:
                 text = text[::-1]  # PDFium reverses the letters of a ligature along with the line.
             elif "\uf020" <= text[0] <= "\uf0ff":
                 text = text.translate(SYMBOL_FONTS.get(self.font(indexes[0]), {}))
-            glyph = self.place(indexes[0], indexes[-1] + 1, text)
-            word, last = glyph.word, parts[-1].word if parts else None
+            yield self.place(indexes[0], indexes[-1] + 1, text)
+
+    def parts(self, whole: _Placed, strikes: list[Rule]) -> list[_Placed]:
+        """Looks at each glyph, which costs several times as much as looking at the word."""
+        glyphs = list(self._glyphs(whole))
+        gaps = [gap(a.word, b.word) for a, b in pairwise(glyphs)]
+        widest = LETTER_SPACING_MAX * whole.word.size
+        spacing = min(max(median(gaps), 0), widest) if len(gaps) > 2 else widest
+        parts: list[_Placed] = []
+        for glyph, before in zip(glyphs, [0, *gaps], strict=True):
+            word = glyph.word
             word.struck = any(rule.start < (word.left + word.right) / 2 < rule.end for rule in strikes)
-            is_apart = last is not None and gap(last, word) > 0.5 * last.size
-            if last and abs(last.y - word.y) < 0.05 * last.size and last.struck == word.struck and not is_apart:
+            if not parts:
+                glyph.after_break = whole.after_break
+                parts.append(glyph)
+                continue
+            last = parts[-1].word
+            step = abs(last.y - word.y) / max(last.size, word.size)
+            # PDFium misses the narrow spaces of justified lines, and joins the labels of a drawing.
+            word.spaced = word.text < FIRST_UNSPACED and (before > spacing + NARROW_SPACE * last.size or step > 0.75)
+            if step < 0.05 and last.struck == word.struck and not word.spaced:
                 last.text += word.text
                 last.left, last.right, parts[-1].end = min(last.left, word.left), max(last.right, word.right), glyph.end
             else:
-                word.spaced, glyph.after_break = is_apart or not parts, whole.after_break and not parts
                 parts.append(glyph)
         return parts
 
@@ -170,14 +192,13 @@ def read_text(page: Any, rules: list[Rule]) -> PageText:
     characters = _Characters(page)
     words: list[_Placed] = []
     directions: Counter[int] = Counter()
-    garbled = 0
     for found in WORD.finditer(characters.text):
         placed = characters.place(*found.span(2), found[2])
         placed.after_break = "\n" in found[1]
         directions[placed.angle] += len(found[2])
-        placed.is_garbled = characters.is_garbled(*found.span(2))
-        garbled += len(found[2]) * placed.is_garbled
         words.append(placed)
+    characters.mark_garbled(words)
+    garbled = sum(each.end - each.start for each in words if each.is_garbled)
     strikes = _strikes(words, rules)
     groups: list[list[_Placed]] = []
     base = Word("", 0, 0, 0, 1)

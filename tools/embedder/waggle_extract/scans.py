@@ -1,6 +1,6 @@
 """Reads pages by OCR for as long as the file's limits allow, and tells what became of each."""
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field
 from difflib import get_close_matches
 from itertools import groupby
@@ -16,6 +16,8 @@ from .pdf_lines import HYPHEN, MARGIN_SHARE, Line, Word, body_size, letters, mak
 from .reading_order import Box, in_reading_order
 
 RANGES_MAX = 50
+SCORE_MIN = 0.7  # Of a line. A script that the model does not know gets less.
+ILLEGIBLE_SHARE = 0.15
 COLUMN_CHARACTERS_MIN = 25  # In a typical line. Shorter ones side by side are a table.
 REMEDIES: dict[Reason, str] = {
     "timeout": "OCR had no time for {}; split the file, or raise --timeout-seconds and --ocr-seconds",
@@ -37,6 +39,7 @@ class Scans:
 
     read: list[int] = field(default_factory=list)
     blank: list[int] = field(default_factory=list)
+    partly_legible: list[int] = field(default_factory=list)
     unreached: list[int] = field(default_factory=list)
     reason: Reason = "timeout"  # Why those were not reached.
 
@@ -54,6 +57,9 @@ class Scans:
             raise ExtractError(*problems[0])
         if self.read:
             document.warnings.append(f"OCR read {page_list(self.read)}, and may have misread; check the figures")
+        if self.partly_legible:
+            where = page_list(self.partly_legible)
+            document.warnings.append(f"OCR left out lines on {where} that are blurred or in a script unknown to it")
         document.warnings += [message for _, message in problems]
 
 
@@ -92,6 +98,10 @@ def _without(stamps: list[Line], found: list[Recognised]) -> list[Recognised]:
     return [each for each in found if not get_close_matches(letters(each.text), known, 1, 0.8)]
 
 
+def _width(found: Iterable[Recognised]) -> float:
+    return sum(each.right - each.left for each in found)
+
+
 def read_scans(numbers: list[int], picture: Callable[[int], Any], pages: list[list[Line]]) -> Scans:
     """Adds the lines that OCR finds on the pages with these numbers."""
 
@@ -104,8 +114,10 @@ def read_scans(numbers: list[int], picture: Callable[[int], Any], pages: list[li
     if numbers:
         results, scans.reason = attempt(recognised)
         scans.unreached, size = numbers[len(results) :], body_size(pages)
-        for number, found in zip(numbers, results, strict=False):
-            found = _without(pages[number - 1], found)
+        for number, seen in zip(numbers, results, strict=False):
+            found = _without(pages[number - 1], [each for each in seen if each.score >= SCORE_MIN])
+            if found and _width(each for each in seen if each.score < SCORE_MIN) > ILLEGIBLE_SHARE * _width(seen):
+                scans.partly_legible.append(number)
             pages[number - 1][:0] = _lines(found, size) if found else []
             (scans.read if found else scans.blank).append(number)
     return scans

@@ -19,9 +19,20 @@
 namespace waggle::ops {
 namespace {
 
-reply<file_figures> files_of(context& c, const collection_reader& reader) {
-  c.scope.set_needs_vectors(false);
-  return c.db.compute(c.scope, [&reader]() -> result<file_figures> { return shard_view::files(reader.views()); });
+/// Rebuilding a file may find it damaged while a client polls for the end. The next reader waits for the reload.
+reply<file_figures> files_of(context& c, const std::string& name) {
+  constexpr int attempts_max = 3;
+  for (int attempts = 1;; ++attempts) {
+    const auto reader = co_await c.db.open(c.scope, name, true);
+    c.scope.set_needs_vectors(false);
+    result<file_figures> files = file_figures();
+    const auto count = [&reader]() -> result<file_figures> { return shard_view::files((*reader)->views()); };
+    if (reader) files = co_await c.db.compute(c.scope, count);
+    if (!reader) files = reader.error();
+    if (files || files.error().reason != failure_reason::segment_under_repair || attempts == attempts_max)
+      co_return files;
+    c.scope.segments().clear();
+  }
 }
 
 reply<std::vector<snapshot_record>> snapshots_of(context& c, const std::string& name) {
@@ -102,7 +113,7 @@ reply<void> change_collection(context& c, const std::string& name, const collect
 reply<bool> reindex(context& c, const std::string& name, const collection_reader& reader, const hnsw_params& after,
                     std::string_view step) {
   const auto& before = reader.record().config.hnsw;
-  const auto files = co_await files_of(c, reader);
+  const auto files = co_await files_of(c, name);
   if (!files) co_return files.error();
   // Every replica sees by its segments what is to be built again, also after a restart.
   auto altering = alter_collection(c, name, set_index_op{after}, step);
@@ -111,11 +122,11 @@ reply<bool> reindex(context& c, const std::string& name, const collection_reader
 }
 
 reply<bool> reencode(context& c, const std::string& name, const std::string& quantization) {
-  auto reader = co_await c.db.open(c.scope, name, true);
+  auto reader = co_await c.db.open(c.scope, name, false);
   if (!reader) co_return reader.error();
   if (auto fine = rest::check_quantization((*reader)->record().config.measure, quantization); !fine)
     co_return fine.error();
-  const auto files = co_await files_of(c, **reader);
+  const auto files = co_await files_of(c, name);
   if (!files) co_return files.error();
   auto altering = alter_collection(c, name, set_encoding_op{quantization});
   if (const auto done = co_await std::move(altering); !done) co_return done.error();

@@ -73,7 +73,7 @@ reply<void> change_collection(context& c, const std::string& name, const collect
 /// Returns whether its texts will be indexed again.
 reply<bool> change_text_analysis(context& c, const std::string& name, const collection_reader& reader,
                                  json_value settings);
-/// Both return whether segments will be rebuilt. `reader` has views; `quantization` is a valid name.
+/// Both return whether segments will be rebuilt. `quantization` is a valid name.
 reply<bool> reindex(context& c, const std::string& name, const collection_reader& reader, const hnsw_params& after,
                     std::string_view step = {});
 reply<bool> reencode(context& c, const std::string& name, const std::string& quantization);

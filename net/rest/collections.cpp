@@ -184,7 +184,7 @@ result<json_value> changed_analysis(json_parser& parser, const std::string& pres
 answer reindex_collection(handler_context& c) {
   auto body = co_await read_body(c, true);
   if (!body) co_return body.error();
-  auto reader = co_await c.db.open(c.scope, c.scope.path_value(0), true);
+  auto reader = co_await c.db.open(c.scope, c.scope.path_value(0), false);
   if (!reader) co_return reader.error();
   auto after = (*reader)->record().config.hnsw;
   decoder fields(body->root());

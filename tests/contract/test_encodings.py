@@ -2,8 +2,11 @@
 import random
 import re
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
+
+from scripted_http import eventually
 
 DIMENSION, ROWS = 768, 5000  # enough for a graph, and for their memory to stand out
 FLOATS = ROWS * DIMENSION * 4
@@ -100,7 +103,7 @@ def test_collections_that_begin_encoded(make_node):
     assert [row["vector"] for row in found(client, "c", [0.2, 0.6])] == [[0.1, 0.7]]
 
 
-def test_a_damaged_file_is_replaced_by_its_points(node):
+def damaged_file(node):
     client = node.client()
     client.ok("POST", "/collections", {"name": "docs", "dimension": 2})
     client.ok("POST", "/collections/docs/points", {"points": [{"id": n, "vector": [n, 1]} for n in range(1, 6)]})
@@ -111,6 +114,29 @@ def test_a_damaged_file_is_replaced_by_its_points(node):
         last = f.read(1)[0]
         f.seek(-1, 2)
         f.write(bytes([last ^ 1]))
+    return file
+
+
+@pytest.mark.parametrize("route, body", [("reencode", {"target_encoding": "sq8"}), ("reindex", {"m": 8})])
+def test_who_polls_a_rebuild_is_answered_while_it_finds_damage(node, route, body):
+    def poll(client):
+        for _ in range(15):
+            client.ok("POST", f"/collections/docs/{route}", body)
+
+    clients = [node.client() for _ in range(6)]
+    for _ in range(8):
+        damaged_file(node)
+        with ThreadPoolExecutor(len(clients) + 1) as pool:
+            polls = [pool.submit(poll, client) for client in clients]
+            node.client().ok("POST", "/collections/docs/reencode", {"target_encoding": "sq8"})
+            for one in polls:
+                one.result()
+        clients[0].ok("DELETE", "/collections/docs")
+        eventually(lambda: not list(node.data_dir.glob("*/*/*/*.segment")))
+
+
+def test_a_damaged_file_is_replaced_by_its_points(node):
+    client, file = node.client(), damaged_file(node)
     reencode(client, "sq8")
     client.seal("docs")
     assert not file.exists()

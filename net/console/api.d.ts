@@ -60,7 +60,7 @@ declare namespace Api {
     payload_filter_evals: number;
     runs: { plan: string; rows: number; matches: number | null }[];
   }
-  type Hit = Point & { score: number };
+  type Hit = Point & { score: number; scores?: Record<string, number> };
   type Found = { results: Hit[]; duration_ms?: number; trace?: Trace };
 
   /** Beyond 2^53 it is raw JSON. */

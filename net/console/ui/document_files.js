@@ -5,10 +5,10 @@ import { path } from "./api.js";
 
 const MARKDOWN = /\.(md|markdown|mdx|adoc)$/i;
 const PLAIN = /\.(txt|text|rst)$/i;
-const EXTRACTED = /\.(pdf|docx|pptx|xlsx|html?|xhtml)$/i;
+const EXTRACTED = /\.(pdf|doc[xm]|ppt[xm]|xls[xm]|od[tps]|rtf|epub|eml|msg|ipynb|tiff?|html?|xhtml)$/i;
 const TEXT_BYTES_MAX = 16 * 2 ** 20;
 
-export const FORMATS = "PDF, DOCX, PPTX, XLSX, HTML, Markdown and text";
+export const FORMATS = "PDF, Office, mail, EPUB, HTML, Markdown and text";
 
 /**
  * A file of another type is read as plain text only if it was picked by itself, not with its folder.

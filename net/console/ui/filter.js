@@ -55,5 +55,5 @@ export function filterField(rows) {
   const element = field("Filter", area);
   element.classList.add("filter");
   area.before(button("Add condition", () => addCondition(area), { class: "link" }));
-  return { element, read: () => readFilter(area) };
+  return { element, area, read: () => readFilter(area) };
 }

@@ -1,6 +1,6 @@
 // The search playground: by text, by vector, like a stored point, or hybrid.
 import { path, root } from "./api.js";
-import { isForTexts, spaceOptions, vectorOf, vectorSpaces } from "./collection.js";
+import { collectionLink, isForTexts, spaceOptions, vectorOf, vectorSpaces } from "./collection.js";
 import { fill, h } from "./dom.js";
 import { filterField } from "./filter.js";
 import { count, milliseconds, plural } from "./format.js";
@@ -74,7 +74,7 @@ function searchControls({ api, who, query }, collection, hasTexts) {
 
   const using = select(spaceOptions(spaces), query.get("using") ?? "");
   const sparseUsing = select(spaceOptions(sparseSpaces));
-  const text = input({ type: "search", placeholder: 'words, "a phrase" or a prefix*', value: query.get("text") ?? "" });
+  const text = input({ type: "search", placeholder: 'words, "a phrase" or a prefix*' });
   const like = input({ required: true, value: query.get("like") ?? "" });
   const vector = codeArea({});
   const sparse = codeArea({ rows: 2, placeholder: EXAMPLES.sparse });
@@ -86,6 +86,17 @@ function searchControls({ api, who, query }, collection, hasTexts) {
   const groupBy = input({ placeholder: "None", title: "A payload field. parent_id gives one result per document." });
   const diversity = input({ type: "number", min: 0, max: 1, step: "any", placeholder: "0 to 1" });
   const [exact, explain, rerank] = [input(), input(), input()];
+  const addressed = Object.entries({ text, match: matchBy, filter: filter.area, limit, threshold, ef, group_by: groupBy, diversity });
+  const switches = Object.entries({ rerank, exact });
+  for (const [name, control] of addressed) control.value = query.get(name) ?? control.value;
+  for (const [name, control] of switches) control.checked = query.has(name);
+  /** The address of a search by text, from which a reload or Back runs it again. Vectors are too long for one. */
+  function address() {
+    if (mode !== "text") return collectionLink(collection.name, "search");
+    const given = addressed.filter(([, control]) => control.value).map(([name, control]) => [name, control.value]);
+    const checked = switches.filter(([, control]) => control.checked).map(([name]) => [name, "on"]);
+    return `${collectionLink(collection.name, "search")}?${new URLSearchParams([...given, ...checked])}`;
+  }
   const explains = () => explain.checked && !explain.disabled;
   const explainBox = checkbox("Explain", explain);
   const thresholdField = field("Min. score", threshold);
@@ -111,14 +122,16 @@ function searchControls({ api, who, query }, collection, hasTexts) {
     explain.disabled = hasText() || using.value !== "" || !who.may("R", "explain_search");
     explainBox.title = explain.disabled ? "Only a search of the default vector can be explained" : "";
     rerank.disabled = !hasText();
+    const reranks = hasText() && rerank.checked;
     // A fusing query bounds the vector score of every result.
     const fuses = mode === "hybrid" || (mode === "text" && hasModel && matchBy.value === "");
-    /** @type {HTMLElement} */ (thresholdField.firstChild).textContent = fuses ? "Min. vector score" : "Min. score";
+    /** @type {HTMLElement} */ (thresholdField.firstChild).textContent = reranks ? "Min. rerank score" : fuses ? "Min. vector score" : "Min. score";
     groupBy.disabled = diversity.disabled = explains();
   }
   explain.addEventListener("change", showMode);
   using.addEventListener("change", showMode);
   matchBy.addEventListener("change", showMode);
+  rerank.addEventListener("change", showMode);
   showMode();
 
   async function queryVector() {
@@ -155,7 +168,7 @@ function searchControls({ api, who, query }, collection, hasTexts) {
     h("div", { class: "row" }, field("Group by", groupBy), field("Diversity", diversity)),
     h("div", { class: "actions" }, checkbox("Rerank", rerank), checkbox("Exact", exact), explainBox),
   ];
-  return { elements, request, queryText: () => (hasText() ? text.value : "") };
+  return { elements, request, address, queryText: () => (hasText() ? text.value : "") };
 }
 
 /**
@@ -169,6 +182,7 @@ function playground(context, collection, hasTexts) {
   const output = h("div", { class: "stack" }, idle());
 
   let view = "passages";
+  let isFromAddress = context.query.has("like") || context.query.has("text");
 
   /**
    * @param {Api.Found} found
@@ -195,6 +209,9 @@ function playground(context, collection, hasTexts) {
     try {
       const queryText = controls.queryText();
       const [route, body] = await controls.request();
+      // The search that the address has started must not stand in the history twice.
+      if (isFromAddress) isFromAddress = false;
+      else if (!context.signal.aborted && location.hash !== controls.address()) history.pushState(null, "", controls.address());
       fill(output, results(await context.api.post(route, body), queryText), asCurl(route, body, context));
       // In a narrow window the results are below the form, out of sight.
       if (output.offsetTop > panel.offsetTop) output.scrollIntoView();
@@ -206,7 +223,7 @@ function playground(context, collection, hasTexts) {
 
   const panel = form("card padded stack", search, controls.elements, submitButton([icon("search"), "Search"]));
   // A form submits only once it is in the document.
-  if (context.query.has("like") || context.query.has("text")) queueMicrotask(() => panel.requestSubmit());
+  if (isFromAddress) queueMicrotask(() => panel.requestSubmit());
   return h("div", { class: "playground" }, panel, output);
 }
 

@@ -4,6 +4,7 @@ import { vectorSpaces } from "./collection.js";
 import { confirmAction, toast } from "./dialogs.js";
 import { h } from "./dom.js";
 import { count, plural, sentenceCase, time } from "./format.js";
+import { uploadsOf } from "./uploads.js";
 import { button, card, properties, table } from "./widgets.js";
 
 const VECTOR_SOURCES = {
@@ -15,12 +16,14 @@ const VECTOR_SOURCES = {
 };
 
 /**
- * @param {import("./api.js").Client} api
+ * @param {import("./pages.js").Context} context
  * @param {Api.Collection} collection
  */
-function deleteCollection(api, { name, vector_count: points }) {
+function deleteCollection(context, collection) {
+  const { name, vector_count: points } = collection;
   const action = async () => {
-    await api.send("DELETE", path`/collections/${name}`);
+    await context.api.send("DELETE", path`/collections/${name}`);
+    uploadsOf(context, collection).stop();
     location.hash = "#/collections";
     toast(`${name} was deleted`);
   };
@@ -32,7 +35,8 @@ function deleteCollection(api, { name, vector_count: points }) {
  * @param {import("./pages.js").Context} context
  * @param {Api.Collection} collection
  */
-export function settingsPage({ api, who }, collection) {
+export function settingsPage(context, collection) {
+  const { who } = context;
   const { hnsw } = collection;
   const vectors = table(vectorSpaces(collection), [
     ["Name", (space) => space.name || h("span", { class: "muted" }, "Default vector")],
@@ -61,7 +65,7 @@ export function settingsPage({ api, who }, collection) {
     "footer",
     {},
     h("span", {}, "Deletes the collection and all of its points."),
-    button("Delete collection", () => deleteCollection(api, collection), { class: "danger" }),
+    button("Delete collection", () => deleteCollection(context, collection), { class: "danger" }),
   );
   return [
     card("Vectors", vectorSpaces(collection).length > 0 ? vectors : h("footer", {}, "None: its texts are found by their words alone.")),

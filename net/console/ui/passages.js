@@ -17,7 +17,9 @@ export function textOf(point) {
 
 /** @param {Api.Hit} hit */
 export function score(hit) {
-  return h("span", { class: "score", title: hit.score }, hit.score.toFixed(4));
+  const isTiny = hit.score !== 0 && Math.abs(hit.score) < 0.001;
+  const stages = Object.entries(hit.scores ?? {}).map(([stage, value]) => `${stage} ${value}`);
+  return h("span", { class: "score", title: stages.join(", ") || hit.score }, isTiny ? hit.score.toExponential(1) : hit.score.toFixed(4));
 }
 
 /**
@@ -41,7 +43,7 @@ function marked(text, matches) {
  */
 function passage(hit, matches, open) {
   const fact = (/** @type {string} */ name) => shortened(asText(member(hit.payload, name) ?? ""), 300);
-  const file = fact("file_path") || fact("parent_id") || hit.id;
+  const file = (fact("file_path") || fact("parent_id") || hit.id).replaceAll("%23", "#");
   const title = fact("title") || file;
   // The lines of a file with pages are those of its extracted text, which nobody can look up.
   const place = fact("page") ? `Page ${fact("page")}` : fact("line") && `Line ${fact("line")}`;

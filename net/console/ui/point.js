@@ -1,4 +1,5 @@
 // Points in a table, and one point in a side panel.
+import { ApiError } from "./api.js";
 import { collectionLink, describeSpace, vectorOf, vectorSpaces } from "./collection.js";
 import { closeDialogs, confirmAction, formDialog, openDialog, toast } from "./dialogs.js";
 import { h } from "./dom.js";
@@ -59,13 +60,23 @@ export function loadPoint(api, collection, id) {
  * @param {() => void} onSaved
  */
 function editPayload({ api }, collection, point, onSaved) {
-  const area = codeArea({ rows: 14, required: true }, JSON.stringify(point.payload ?? {}, null, 2));
+  let edited = point;
+  const shown = () => JSON.stringify(edited.payload ?? {}, null, 2);
+  const area = codeArea({ rows: 14, required: true }, shown());
   const submit = async () => {
     const payload = parseField("The payload", area.value);
     if (!isObject(payload)) throw new Error("The payload must be a JSON object");
     // The node keeps a text that the payload does not name.
-    const removed = typeof member(point.payload, "content") === "string" && !("content" in payload) ? { content: null } : {};
-    await api.post("/update", { collection: collection.name, id: point.id, payload: { ...payload, ...removed }, if_version: point.version });
+    const removed = typeof member(edited.payload, "content") === "string" && !("content" in payload) ? { content: null } : {};
+    try {
+      await api.post("/update", { collection: collection.name, id: point.id, payload: { ...payload, ...removed }, if_version: edited.version });
+    } catch (error) {
+      if (!(error instanceof ApiError) || error.code !== "PRECONDITION_FAILED") throw error;
+      edited = await loadPoint(api, collection, point.id);
+      area.value = shown();
+      onSaved();
+      throw new Error("The point has changed meanwhile. This is its new payload: make your edit again.", { cause: error });
+    }
     onSaved();
   };
   formDialog({ title: "Edit payload", body: field("Payload", area, "Replaces the whole payload, unless the point has changed meanwhile."), verb: "Save", submit });
@@ -116,13 +127,16 @@ export function openPoint(context, collection, id, onChange) {
       return vector ? [{ name: space.name, label: describeSpace(space), vector }] : [];
     });
     const similar = vectors[0] && `${collectionLink(collection.name, "search")}?${new URLSearchParams({ like: id, using: vectors[0].name })}`;
+    // Changing or deleting one chunk would fail its document.
+    const isChunk = ["parent_id", "chunk_index", "line", "offset"].every((name) => member(point.payload, name) !== undefined);
     return [
       h(
         "div",
         { class: "actions" },
         who.may("R", "search") && similar && h("a", { class: "button", href: similar, onclick: closeDialogs }, "Find similar"),
-        who.may("W", "update_vector") && button("Edit payload", () => editPayload(context, collection, point, onSaved)),
-        who.may("D", "delete_vector") && button("Delete", () => deletePoint(context, collection, id, onChange), { class: "danger" }),
+        isChunk && h("a", { class: "button", href: collectionLink(collection.name, "documents"), onclick: closeDialogs }, "Show documents"),
+        !isChunk && who.may("W", "update_vector") && button("Edit payload", () => editPayload(context, collection, point, onSaved)),
+        !isChunk && who.may("D", "delete_vector") && button("Delete", () => deletePoint(context, collection, id, onChange), { class: "danger" }),
       ),
       section("Payload", jsonView(point.payload ?? {}), point.payload ?? {}),
       vectors.map(({ label, vector }) =>

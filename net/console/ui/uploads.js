@@ -145,6 +145,8 @@ export class Uploads extends EventTarget {
           report.existing.push(file);
           return;
         }
+        // The other files must not reach a new collection of that name.
+        if (error instanceof ApiError && error.code === "COLLECTION_NOT_FOUND") this.stop();
         const reason = error instanceof ApiError && WAITS[error.code];
         if (!reason) {
           report.rejected.push({ file, message: error instanceof Error ? error.message : String(error) });

@@ -146,6 +146,19 @@ export async function withoutModel(ui) {
   await ui.click("Search");
   await ui.showsResults(["haus.txt"]);
   assert.deepEqual(await page.locator("mark").allTextContents(), ["Häuser"]);
+
+  await ui.fill("Query text", "Haus print");
+  await ui.fill("Filter", '{"must": [{"key": "file_path", "match": {"value": "run.py"}}]}');
+  await ui.click("Search");
+  await ui.showsResults(["run.py"]);
+  await page.reload();
+  await ui.showsResults(["run.py"]);
+  await page.goBack();
+  await ui.showsResults(["haus.txt"]);
+
+  await ui.click("Point haus.txt");
+  await ui.showsText(/Show documents/);
+  assert.equal(await page.getByRole("button", { name: /^(Edit payload|Delete)$/ }).count(), 0);
 }
 
 export async function wordsAlone(ui) {

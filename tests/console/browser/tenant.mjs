@@ -111,6 +111,11 @@ export async function collectionsAndPoints(ui, { music }) {
   await ui.fill("Payload", (await ui.page.getByLabel("Payload", { exact: true }).inputValue()).replace("old", "new"));
   await ui.submit("Save");
   await ui.showsText(/"note": "new"/);
+  await ui.click("Edit payload");
+  await ui.page.route("**/update", (route) => route.continue({ postData: { ...route.request().postDataJSON(), if_version: 1 } }), { times: 1 });
+  await ui.click("Save");
+  await ui.showsError(/has changed meanwhile/);
+  await ui.submit("Save");
   await ui.click("Delete");
   await ui.submit("Cancel");
   await ui.submit("Close");

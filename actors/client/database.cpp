@@ -110,6 +110,8 @@ database::database(node_services& node, const directory_handle& directory, tenan
       kept_embeddings_(std::min<std::size_t>(limits::log_entry_bytes_max, node.memory->limit() / 32)),
       pressure_(std::make_shared<write_pressure>(writes_high_water)) {}
 
+memory_budget& database::memory() const { return *node_.memory; }
+
 bool database::all_speak(std::uint32_t version) const { return node_.all_speak(version); }
 
 result<void> database::check_replicas(const call_context& scope, std::string_view field, std::size_t asked) const {

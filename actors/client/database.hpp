@@ -20,6 +20,7 @@
 namespace waggle {
 
 class collection_reader;
+class memory_budget;
 class offload_access;
 class snapshot_archive;
 class tenant_graph;
@@ -51,6 +52,7 @@ class database {
   runtime& rt() const { return rt_; }
   const embedder& providers() const { return embeddings_; }
   bool all_speak(std::uint32_t version) const;
+  memory_budget& memory() const;
   /// Refuses a setting, named `field`, that asks for more replicas than the tenant's data has.
   result<void> check_replicas(const call_context& scope, std::string_view field, std::size_t asked) const;
   /// Whether the entries of large work are to be small, because other tenants would wait for them.

@@ -101,7 +101,7 @@ class page_merger {
 
   result<document_page> merge(std::vector<std::string>& unpublished, std::size_t limit) {
     for (const auto& first : firsts_.points) {
-      auto version = version_in(first.data.payload, false);
+      auto version = version_in(first.data.payload);
       if (!version) continue;
       auto& summary = by_position_[first.data.id.str()];
       summary.id = document_of(first.data.id.str());
@@ -152,7 +152,7 @@ class page_merger {
   result<bool> is_published_whole(const std::string& id) const {
     bool is_document = false;
     const auto look = [&is_document](const std::string& /*id*/, std::optional<point_record>& found) {
-      is_document = found && version_in(found->data.payload, false);
+      is_document = found && version_in(found->data.payload);
       return true;
     };
     if (const auto read = reader_.get_each({&id, 1}, look, false); !read) return read.error();

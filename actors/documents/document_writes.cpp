@@ -76,8 +76,7 @@ class document_put {
     if (const auto prepared = co_await std::move(preparing); !prepared) co_return prepared;
     std::size_t bytes = 0;
     for (const auto place : open_) bytes += sizes.estimate_bytes(inputs_[place]);
-    constexpr std::size_t copies = 4;  // as read, as planned, in the log and in the store
-    co_return co_await c_.scope.reserve_input(copies * std::min(bytes, limits::log_entry_bytes_max));
+    co_return co_await c_.scope.reserve_input(copies_of_put * std::min(bytes, limits::log_entry_bytes_max));
   }
 
   result<void> prepare() {

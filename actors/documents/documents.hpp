@@ -59,8 +59,8 @@ struct whole_document : document_summary {
 reply<whole_document> get_document(ops::context& c, const std::string& collection, const std::string& id, int wait_ms);
 
 struct document_page {
-  std::vector<document_summary> documents;  ///< without their metadata
-  std::string next;                         ///< the `after` of the next page; "" at the end
+  std::vector<document_summary> documents;
+  std::string next;  ///< the `after` of the next page; "" at the end
 };
 reply<document_page> list_documents(ops::context& c, const collection_reader& with_views, const std::string& after,
                                     std::size_t limit);

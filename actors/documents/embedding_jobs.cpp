@@ -29,11 +29,11 @@ struct paced_worker {
   documents::backlog_worker worker;
   std::int64_t pause_us = 0, resumes_us = 0;
 
-  void back_off(const failure& why, std::int64_t now_us) {
-    constexpr std::int64_t least_us = 100'000, most_us = 10'000'000, asked_seconds_max = 120;
+  /// A provider's `Retry-After` needs no pause here, because it holds back the calls themselves.
+  void back_off(std::int64_t now_us) {
+    constexpr std::int64_t least_us = 100'000, most_us = 10'000'000;
     pause_us = std::clamp(2 * pause_us, least_us, most_us);
-    const auto asked_us = std::min<std::int64_t>(why.retry_after_seconds, asked_seconds_max) * 1'000'000;
-    resumes_us = now_us + std::max(pause_us, asked_us);
+    resumes_us = now_us + pause_us;
   }
 };
 
@@ -62,23 +62,51 @@ bool embedding_jobs::may_work(const tenant_id& tenant) const {
 
 std::string embedding_jobs::stall_of(const tenant_id& tenant, collection_id collection) const {
   const std::lock_guard guard(lock_);
-  const auto own = stalls_.find(tenant);
-  if (own == stalls_.end()) return {};
+  const auto own = statuses_.find(tenant);
+  if (own == statuses_.end()) return {};
   const auto found = own->second.find(collection);
-  return found == own->second.end() ? std::string() : found->second;
+  return found == own->second.end() ? std::string() : found->second.stall;
 }
 
-void embedding_jobs::note_round(const tenant_id& tenant, collection_id collection, const failure* why) {
+std::uint64_t embedding_jobs::waiting_chunks() const {
+  const std::lock_guard guard(lock_);
+  std::uint64_t chunks = 0;
+  for (const auto& [tenant, collections] : statuses_)
+    for (const auto& [collection, status] : collections) chunks += status.chunks;
+  return chunks;
+}
+
+double embedding_jobs::stalled_seconds() const {
+  const std::lock_guard guard(lock_);
+  const auto now_us = with_.node.time.steady_us();
+  auto since_us = now_us;
+  for (const auto& [tenant, collections] : statuses_)
+    for (const auto& [collection, status] : collections)
+      if (!status.stall.empty()) since_us = std::min(since_us, status.stalled_since_us);
+  return static_cast<double>(now_us - since_us) / 1e6;
+}
+
+void embedding_jobs::forget_others(const tenant_id& tenant, const std::vector<collection_record>& backlogs) {
+  const std::lock_guard guard(lock_);
+  std::erase_if(statuses_[tenant], [&backlogs](const auto& one) {
+    return std::ranges::find(backlogs, one.first, &collection_record::id) == backlogs.end();
+  });
+}
+
+void embedding_jobs::note_round(const tenant_id& tenant, collection_id collection, std::uint64_t chunks,
+                                const failure* why) {
   const bool stalls = why != nullptr && why->code != ec::conflict && why->code != ec::precondition_failed &&
                       why->code != ec::collection_not_found && why->code != ec::shutting_down;
   const std::lock_guard guard(lock_);
-  auto& known = stalls_[tenant][collection];
-  if (stalls && known.empty())
+  auto& known = statuses_[tenant][collection];
+  if (known.stall.empty()) known.stalled_since_us = with_.node.time.steady_us();
+  if (stalls && known.stall.empty())
     log_event(log_level::warn, "embeddings", "a collection's backlog is stalled",
               {{"tenant", to_string(tenant)},
                {"collection", to_string(collection)},
                {"why", why->log_text.empty() ? info(why->code).name : std::string_view(why->log_text)}});
-  known = stalls ? why->message : "";
+  known.chunks = chunks;
+  known.stall = stalls ? why->message : "";
 }
 
 result<void> embedding_jobs::refresh_candidates() {
@@ -163,7 +191,7 @@ boost::asio::awaitable<result<void>> embedding_jobs::run(durable_job& job) {
   if (const bool is_done = co_await work_off(job); !is_done) look_again(job.slot.owner);
   {
     const std::lock_guard guard(lock_);
-    stalls_.erase(job.slot.owner);
+    statuses_.erase(job.slot.owner);
   }
   co_return result<void>();
 }
@@ -178,6 +206,7 @@ boost::asio::awaitable<bool> embedding_jobs::work_off(durable_job& job) {
     auto look = [this, &who] { return find_backlogs(*who); };
     const auto backlogs = co_await run_blocking(with_.node.rt, look);
     if (!backlogs) co_return false;
+    forget_others(tenant, *backlogs);
     bool has_worked = false;
     std::int64_t pause_us = 0;
     // The collections take turns.
@@ -186,10 +215,10 @@ boost::asio::awaitable<bool> embedding_jobs::work_off(durable_job& job) {
       if (with_.node.time.steady_us() >= one.resumes_us) {
         const auto worked = co_await one.worker.run_round(collection);
         const auto why = worked ? failure() : worked.error();
-        note_round(tenant, collection.id, worked ? nullptr : &why);
+        note_round(tenant, collection.id, one.worker.chunks(), worked ? nullptr : &why);
         has_worked = has_worked || (worked && *worked);
         if (worked) one.pause_us = 0;
-        if (!worked) one.back_off(why, with_.node.time.steady_us());
+        if (!worked) one.back_off(with_.node.time.steady_us());
       }
       pause_us = std::max(pause_us, one.pause_us);
     }

@@ -38,7 +38,17 @@ class embedding_jobs {
   /// Why the collection's last round on this node has failed; "" if it has not.
   std::string stall_of(const tenant_id& tenant, collection_id collection) const;
 
+  /// Of all collections that this node embeds, as of their last rounds.
+  std::uint64_t waiting_chunks() const;
+  /// The longest time for which one of them has failed in every round; 0 if none does.
+  double stalled_seconds() const;
+
  private:
+  struct backlog_status {
+    std::uint64_t chunks = 0;
+    std::string stall;  ///< "" unless the last round has failed
+    std::int64_t stalled_since_us = 0;
+  };
   using tenants = std::vector<tenant_id>;
   /// Those with work that no job has been started for.
   boost::asio::awaitable<tenants> scan();
@@ -52,13 +62,15 @@ class embedding_jobs {
   boost::asio::awaitable<bool> work_off(durable_job& job);
   bool may_work(const tenant_id& tenant) const;
   void look_again(const tenant_id& tenant);
-  void note_round(const tenant_id& tenant, collection_id collection, const failure* why);
+  void note_round(const tenant_id& tenant, collection_id collection, std::uint64_t chunks, const failure* why);
+  /// Those that are not among `backlogs` wait for nothing any more.
+  void forget_others(const tenant_id& tenant, const std::vector<collection_record>& backlogs);
 
   const parts with_;
   mutable std::mutex lock_;
   /// Tenants that may have staged chunks, with a sum of their usage when they were last looked at.
   std::map<tenant_id, std::optional<std::uint64_t>> candidates_;
-  std::map<tenant_id, std::map<collection_id, std::string>> stalls_;
+  std::map<tenant_id, std::map<collection_id, backlog_status>> statuses_;
   // Only the scan uses these.
   std::uint64_t news_ = 0;
   std::optional<std::int64_t> refreshed_us_;

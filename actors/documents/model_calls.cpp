@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/runtime/lanes.hpp"
+#include "base/log.hpp"
 
 namespace waggle::documents {
 namespace {
@@ -12,6 +13,11 @@ constexpr std::int64_t round_us = 4'000'000;
 constexpr std::size_t round_texts_min = 64, round_texts_max = 2048;
 
 std::int64_t steady_now() { return system_clock().steady_us(); }
+
+void log_text_fault(const tenant_context& who, const failure& why) {
+  log_event(log_level::warn, "embeddings", "the provider fails on one text",
+            {{"tenant", to_string(who.tenant())}, {"why", why.log_text}});
+}
 
 }  // namespace
 
@@ -23,7 +29,6 @@ struct model_calls::round {
   std::int64_t began_us = steady_now();
   std::size_t next = 0;
   std::int64_t slowest_ms = 0;
-  bool takes_any_text = false;
   std::optional<failure> failed = {};
 };
 
@@ -64,39 +69,50 @@ boost::asio::awaitable<void> model_calls::run_lane(round& now) {
   }
 }
 
-database::reply<embedder::vectors> model_calls::call(round& now, std::span<const std::string> texts) {
+database::reply<embedder::vectors> model_calls::send(const model& by, std::span<const std::string> texts) {
   if (stop_) co_return failure(ec::shutting_down);
   constexpr std::int64_t turn_ms = 60'000;  // behind other tenants' calls
+  call_context scope(who_, steady_now() + 1000 * (db_.providers().plan(by.provider, {}).timeout_ms + turn_ms));
+  co_return co_await db_.embed_remotely(scope, by.provider, texts, by.use, false);
+}
+
+database::reply<embedder::vectors> model_calls::call(round& now, std::span<const std::string> texts) {
   const auto began_us = steady_now();
-  call_context scope(who_, began_us + 1000 * (now.plan.timeout_ms + turn_ms));
-  auto vectors = co_await db_.embed_remotely(scope, now.by.provider, texts, now.by.use, false);
+  auto vectors = co_await send(now.by, texts);
   now.slowest_ms = std::max(now.slowest_ms, (steady_now() - began_us) / 1000);
-  if (vectors) now.takes_any_text = true;
   co_return vectors;
+}
+
+database::reply<void> model_calls::probe(const model& by) {
+  const std::vector<std::string> texts(1, std::string(harmless_text));
+  const auto vectors = co_await send(by, texts);
+  if (!vectors) co_return vectors.error();
+  co_return result<void>();
 }
 
 database::reply<void> model_calls::embed_batch(round& now, std::size_t first, std::size_t count) {
   const auto texts = std::span(now.waiting.texts).subspan(first, count);
   auto vectors = co_await call(now, texts);
+  const auto has_fault = [&vectors] { return !vectors && vectors.error().reason == failure_reason::provider_fault; };
+  if (has_fault()) {
+    if (const auto works = co_await probe(now.by); !works) co_return works;
+    // An outage may just have ended, so a text is at fault only if it fails again, between two probes.
+    if (count == 1) vectors = co_await call(now, texts);
+  }
   if (vectors) {
     for (std::size_t i = 0; i < count; ++i)
       now.results.vectors[now.waiting.hashes[first + i]] = {std::move((*vectors)[i]), texts[i].size()};
     co_return result<void>();
   }
-  if (!is_provider_rejection(vectors.error())) co_return vectors.error();
-  if (!now.takes_any_text) {
-    // A provider that refuses everything is misconfigured, which is no document's fault.
-    const std::vector<std::string> harmless(1, "test");
-    const auto tried = co_await call(now, harmless);
-    if (!tried && !is_provider_rejection(tried.error())) co_return tried.error();
-    if (!tried)
-      co_return failure(ec::not_ready,
-                        "Embedding provider '" + now.by.provider +
-                            "' rejects every text; check its settings. The node's log has its explanation");
-  }
+  if (!has_fault() && !is_provider_rejection(vectors.error())) co_return vectors.error();
   if (count > 1) {
     if (const auto done = co_await embed_batch(now, first, count / 2); !done) co_return done;
     co_return co_await embed_batch(now, first + count / 2, count - count / 2);
+  }
+  if (has_fault()) {
+    // Or an outage has just begun.
+    if (const auto works = co_await probe(now.by); !works) co_return works;
+    log_text_fault(who_, vectors.error());
   }
   now.results.refused.insert(now.waiting.hashes[first]);
   co_return result<void>();

@@ -1,6 +1,6 @@
 #pragma once
-// A job's calls to one collection's provider. They adapt to its speed, and single out the texts that it refuses. Lives
-// in the job's coroutine.
+// A job's calls to one collection's provider. They adapt to its speed, and single out the texts that it refuses or
+// fails on. Lives in the job's coroutine.
 #include <optional>
 #include <span>
 #include <string>
@@ -31,12 +31,16 @@ class model_calls {
   /// done before a failure.
   database::reply<void> embed(const model& by, const waiting_texts& waiting, model_results& results);
 
+  /// Whether the provider works, asked with a harmless text.
+  database::reply<void> probe(const model& by);
+
  private:
   struct round;
   boost::asio::awaitable<void> run_lane(round& now);
-  /// Halves a batch that is refused.
+  /// Halves a batch that fails while the provider works.
   database::reply<void> embed_batch(round& now, std::size_t first, std::size_t count);
   database::reply<embedder::vectors> call(round& now, std::span<const std::string> texts);
+  database::reply<embedder::vectors> send(const model& by, std::span<const std::string> texts);
   void adapt(const round& done);
 
   database& db_;

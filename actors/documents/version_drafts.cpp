@@ -7,6 +7,8 @@
 #include "base/checksum.hpp"
 #include "base/crypto.hpp"
 #include "base/limits.hpp"
+#include "base/memory_budget.hpp"
+#include "storage/format_gate.hpp"
 #include "storage/schema/collection_schema.hpp"
 #include "storage/text/embedding.hpp"
 #include "storage/text/token_estimate.hpp"
@@ -27,6 +29,16 @@ chunk_limits limits_for(const embedder& providers, const std::string& provider, 
   return {bytes, tokens - std::min(tokens, special_tokens + estimate_tokens(prefix))};
 }
 
+/// They refer to the parser of `metadata`.
+document_names names_in(json_value metadata) {
+  const auto text = [metadata](std::string_view name) {
+    return metadata[name].is_string() ? trim_space(metadata[name].as_string()) : std::string_view();
+  };
+  // Without its folder, so that a file that is moved keeps its vectors.
+  const auto path = text("file_path");
+  return {path.substr(path.find_last_of("/\\") + 1), text("title")};
+}
+
 result<void> check_metadata(const std::string& metadata, bool paged) {
   json_parser parser;
   const auto parsed = parser.parse(metadata.empty() ? "{}" : metadata);
@@ -43,7 +55,9 @@ result<void> check_metadata(const std::string& metadata, bool paged) {
 version_drafter::version_drafter(const ops::context& c, const collection_record& collection)
     : dimension_(collection.config.dimension),
       has_model_(ops::has_model(collection)),
-      embeds_(ops::embeds_texts(ops::known_vector_source(collection))) {
+      embeds_(ops::embeds_texts(ops::known_vector_source(collection))),
+      stores_context_(c.db.all_speak(format_gate::release_0_4)),
+      bytes_max_(std::min(limits::log_entry_bytes_max * 3 / 4, c.db.memory().limit() / copies_of_put)) {
   const auto schema = collection.schema();
   const auto& provider = collection.config.embedding_provider;
   const auto& roles = schema->roles();
@@ -64,22 +78,44 @@ std::string version_drafter::hash_of(const document_chunk& chunk) const {
   return base64url_encode(std::string(digest.begin(), digest.begin() + hash_bytes));
 }
 
-result<new_version> version_drafter::draft(const document_input& input, const stored_document& stored) {
-  std::vector<std::string_view> earlier;
+std::vector<document_chunk> version_drafter::cut(const document_input& input, const stored_document& stored,
+                                                 chunk_limits limits) const {
   // The pending version is the more like this one. Cutting alike also makes a repeated put change nothing.
-  for (const auto& chunk : pending_chunks(stored)) earlier.push_back(chunk.content);
+  auto earlier = pending_chunks(stored);
   if (earlier.empty() && stored.published())
-    for (const auto& chunk : stored.current) earlier.emplace_back(chunk.content);
-  auto cut = cut_document(input.text, input.syntax, limits_, earlier);
-  if (cut.empty()) return failure::validation("text", "must have more than white space");
+    for (const auto& chunk : stored.current) earlier.push_back(chunk.draft());
+  std::vector<std::string_view> contents;
+  contents.reserve(earlier.size());
+  for (const auto& chunk : earlier) contents.push_back(chunk.content);
+  json_parser parser;
+  const auto metadata = parser.parse(input.info.metadata);
+  const auto names = metadata ? names_in(*metadata) : document_names();
+  auto chunks = cut_document(input.text, input.syntax, limits, contents, names);
+  if (!stores_context_)
+    for (auto& chunk : chunks) chunk.context.clear();
+  // Earlier chunks without a context have no vector to keep then, and are too long to fit beside one.
+  const auto adds_to_heading = [](const document_chunk& one) { return one.context.size() > one.heading.size(); };
+  if (!earlier.empty() && std::ranges::any_of(chunks, adds_to_heading) &&
+      std::ranges::none_of(earlier, adds_to_heading))
+    return cut_document(input.text, input.syntax, limits, {}, names);
+  return chunks;
+}
+
+result<new_version> version_drafter::draft(const document_input& input, const stored_document& stored) {
   const auto each =
       input.info.metadata.size() + 2 * input.id.size() + dimension_ * sizeof(float) + chunk_overhead_bytes;
-  if (input.text.size() + cut.size() * each > limits::log_entry_bytes_max * 3 / 4)
-    return failure(ec::payload_too_large, "Its " + std::to_string(cut.size()) +
-                                              " chunks, each with a vector and the metadata, exceed 192 MiB; split it");
+  auto limits = limits_;
+  limits.chunks = (bytes_max_ - std::min(bytes_max_, input.text.size())) / each;
+  auto chunks = cut(input, stored, limits);
+  if (chunks.empty()) return failure::validation("text", "must have more than white space");
+  auto bytes = input.text.size() + chunks.size() * each;
+  for (const auto& chunk : chunks) bytes += chunk.context.size();
+  if (bytes > bytes_max_)
+    return failure(ec::payload_too_large, "Its chunks, each with a vector and the metadata, exceed " +
+                                              std::to_string(bytes_max_ >> 20U) + " MiB; split it");
   new_version version{input.info, {}};
-  version.chunks.reserve(cut.size());
-  for (auto& one : cut) {
+  version.chunks.reserve(chunks.size());
+  for (auto& one : chunks) {
     work_limit::check();
     auto& chunk = version.chunks.emplace_back(chunk_draft{std::move(one)});
     if (has_model_) {

@@ -8,6 +8,9 @@
 
 namespace waggle::documents {
 
+/// A put holds its points as read, as planned, in the log and in the store.
+inline constexpr std::size_t copies_of_put = 4;
+
 class version_drafter {
  public:
   version_drafter(const ops::context& c, const collection_record& collection);
@@ -20,10 +23,13 @@ class version_drafter {
 
  private:
   std::string hash_of(const document_chunk& chunk) const;
+  std::vector<document_chunk> cut(const document_input& input, const stored_document& stored,
+                                  chunk_limits limits) const;
 
   const std::uint32_t dimension_;
-  const bool has_model_, embeds_;
-  std::string model_;  ///< all that a vector depends on beside the text
+  const bool has_model_, embeds_, stores_context_;
+  const std::size_t bytes_max_;  ///< of one document's points
+  std::string model_;            ///< all that a vector depends on beside the text
   chunk_limits limits_;
   std::deque<std::vector<float>> word_hashes_;  ///< empty ones unless the collection embeds
 };

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/data/collection_reader.hpp"
+#include "actors/operations/chunk_windows.hpp"
 #include "actors/operations/empty_results.hpp"
 #include "actors/operations/hidden_members.hpp"
 #include "actors/operations/lost_vectors.hpp"
@@ -42,6 +43,8 @@ result<void> find_and_deliver(call_context& scope, const collection_reader& read
   if (found->size() == 0 && plan.dialect == query_dialect::native)
     if (auto searchable = check_texts_exist(views, plan.root, reader.record().schema()->analysis()); !searchable)
       return searchable;
+  if (plan.window != 0)
+    if (auto near = find_neighbours(views, plan, reader.schema()->filters(), *found); !near) return near;
   return deliver(scope, *found, sink);
 }
 

@@ -71,7 +71,6 @@ class list_shares {
 
 struct fused_sum : fused_id {
   id_place place;
-  std::size_t last_list = 0;
   /// Under min-max the last of a list scores 0. It still precedes the ids that only a list without weight has.
   bool counts = false;
 };
@@ -107,6 +106,7 @@ std::vector<fused_id> fuse(std::span<const ranked_ids> lists, const fusion_rule&
       auto& sum = sums[known->second];
       if (!fresh && sum.last_list == list) continue;
       sum.last_list = list;
+      sum.last_rank = rank;
       sum.score = rounded(sum.score + rounded(shares.at(rank)));
       sum.counts = sum.counts || (rule.method == fusion_method::min_max && weight != 0);
     }

@@ -35,7 +35,8 @@ using ranked_ids = std::vector<ranked_id>;
 /// The id at `lists[list][rank]`, where it occurs first.
 struct fused_id {
   std::size_t list = 0, rank = 0;
-  double score = 0;  ///< finite as a float
+  double score = 0;                          ///< finite as a float
+  std::size_t last_list = 0, last_rank = 0;  ///< its place in the last list that has it
 };
 
 /// The best `limit` ids, best first. Scores that are equal as floats are ordered by id.

@@ -30,7 +30,13 @@ result<scored_points> fuse_points(const query_step& step, query_dialect dialect,
   for (const auto& one : best) {
     const auto score = static_cast<float>(one.score);
     if (!passes_threshold(step, dialect, score)) break;
-    points.emplace_back(std::move((*lists)[one.list][one.rank])).score = score;
+    auto& point = points.emplace_back(std::move((*lists)[one.list][one.rank]));
+    // A native fusion has the nearest vectors, and then the best matches of the words.
+    if (dialect == query_dialect::native) {
+      if (one.list == 0) point.stages.vector = point.score;
+      if (one.last_list == 1) point.stages.text = (*lists)[1][one.last_rank].score;
+    }
+    point.score = score;
   }
   return points;
 }

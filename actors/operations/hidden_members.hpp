@@ -26,6 +26,7 @@ inline void hide_document_source(found_row& hit) {
 /// A document's `source` is often a path on the importer's machine, and hits travel on to end users and models.
 inline void hide_document_sources(query_result& found) {
   for (auto& hit : found.points) hide_document_source(hit);
+  for (auto& chunk : found.neighbours) hide_document_source(chunk);
   for (auto& group : found.groups)
     for (auto& hit : group.hits) hide_document_source(hit);
 }

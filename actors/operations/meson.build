@@ -6,7 +6,7 @@ query_lib = static_library('waggle_query',
     'payload_parts.cpp', 'query_run.cpp', 'shard_questions.cpp', 'text_chunks.cpp', 'write_request.cpp']),
   custom_target(kwargs: core_unit, output: 'query_plans.unity.cpp', input: [
     'diversity.cpp', 'empty_results.cpp', 'example_search.cpp', 'fusion.cpp', 'fusion_step.cpp', 'group_search.cpp', 'query_stages.cpp',
-    'hashed_texts.cpp', 'retriever.cpp']),
+    'chunk_windows.cpp', 'hashed_texts.cpp', 'retriever.cpp']),
   include_directories: root_inc, dependencies: query_deps)
 query_dep = declare_dependency(link_with: query_lib, dependencies: query_deps)
 operations_deps = [query_dep, bm25_vectors_dep, client_dep, metering_dep, tenancy_dep, versions_dep]

@@ -133,6 +133,7 @@ struct rerank_options {
   std::string provider;  ///< "": the only reranker
   std::string query;
   std::string field = "content";  ///< the payload member that has the text
+  std::optional<float> threshold = {};  ///< on its scores
 };
 
 struct diversity_stage {
@@ -151,6 +152,7 @@ struct query_request {
   std::optional<rerank_options> rerank;
   std::optional<diversity_stage> diversity;
   std::optional<grouping> groups;  ///< with them, the root's limit and the offset count groups
+  std::size_t window = 0;          ///< chunks to bring along on each side of a point
 
   bool reorders() const { return rerank || diversity; }
   bool reads_vectors() const { return show.vector || diversity; }

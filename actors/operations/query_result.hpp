@@ -9,10 +9,18 @@
 
 namespace waggle::ops {
 
+/// The scores that a fusion or a reranker has replaced. A list that has not found the point gives none.
+struct stage_scores {
+  std::optional<float> vector, text, rerank;
+
+  bool any() const { return vector || text || rerank; }
+};
+
 struct scored_point : found_row {
   float score = 0;
   std::optional<std::string> order_value;  ///< JSON, of points in the order of a payload's value
   float distance = 0;                      ///< from a vector search under a metric that `is_distance`
+  stage_scores stages = {};
 };
 using scored_points = std::vector<scored_point>;
 
@@ -26,6 +34,7 @@ struct query_result {
   scored_points points;             ///< best first; none if the plan groups them
   std::vector<point_group> groups;  ///< best first
   search_explain explain;
+  std::vector<found_row> neighbours = {};  ///< the chunks in the windows of its points, ordered by id
 
   /// Calls visit(point, its group or null) in the order of the answer.
   template <class Visit>

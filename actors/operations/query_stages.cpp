@@ -9,6 +9,7 @@
 #include "base/limits.hpp"
 #include "base/work_limit.hpp"
 #include "storage/shard/stored_vectors.hpp"
+#include "storage/text/chunk_context.hpp"
 
 namespace waggle::ops {
 namespace {
@@ -181,7 +182,8 @@ result<std::vector<std::string>> texts_to_rerank(const scored_points& candidates
       return failure::validation("rerank.field",
                                  "names no text of point '" + std::string(point.row.id) +
                                      "'; name the payload member that has it, or filter such points out");
-    texts.emplace_back(text.as_string());
+    auto& whole = texts.emplace_back(field == "content" ? context_in(*payload) : std::string_view());
+    whole.append(whole.empty() ? "" : "\n\n").append(text.as_string());
   }
   return texts;
 }
@@ -190,7 +192,14 @@ query_result reorder(query_result candidates, std::span<const float> scores, con
   auto& points = candidates.points;
   const auto limit = plan.root.limit, end = plan.offset + limit;
   if (!scores.empty()) {
-    for (std::size_t i = 0; i < points.size(); ++i) points[i].score = scores[i];
+    const bool by_words = plan.root.what == query_step::kind::text || plan.root.what == query_step::kind::sparse;
+    for (std::size_t i = 0; i < points.size(); ++i) {
+      auto& point = points[i];
+      if (!plan.root.fuses()) (by_words ? point.stages.text : point.stages.vector) = point.score;
+      point.stages.rerank = point.score = scores[i];
+    }
+    if (const auto least = plan.rerank ? plan.rerank->threshold : std::nullopt)
+      std::erase_if(points, [least](const scored_point& point) { return point.score < *least; });
     std::ranges::sort(points, [](const scored_point& a, const scored_point& b) {
       return a.score != b.score ? a.score > b.score : a.row.id < b.row.id;
     });

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 #include <limits>
-#include <unordered_set>
+#include <unordered_map>
 
 #include "actors/operations/hashed_texts.hpp"
 #include "storage/index/vector_scorer.hpp"
@@ -168,17 +168,18 @@ result<void> retriever::keep_near(scored_points& points, const query_step& near)
   all.limit = hits.size();
   const auto scored = nearest_among(shards_, hits, all);
   if (!scored) return scored.error();
-  std::unordered_set<std::string_view> kept;
+  std::unordered_map<std::string_view, float> kept;
   for (const auto& hit : scored->hits)
-    if (passes_threshold(near, options_.dialect, hit.score)) kept.insert(hit.row.id);
+    if (passes_threshold(near, options_.dialect, hit.score)) kept.emplace(hit.row.id, hit.score);
   std::erase_if(points, [&kept](const scored_point& point) { return !kept.contains(point.row.id); });
+  for (auto& point : points) point.stages.vector = kept.at(point.row.id);
   return {};
 }
 
 bool may_share_scan(const query_request& plan) {
   constexpr std::size_t shared_limit_max = 1000;  // the points of all plans are held at once
   const auto& step = plan.root;
-  if (plan.offset != 0 || plan.groups || plan.reorders() || plan.explain) return false;
+  if (plan.offset != 0 || plan.groups || plan.reorders() || plan.explain || plan.window != 0) return false;
   if (step.what != query_step::kind::nearest || step.awaits_embedding() || step.positive.front().id) return false;
   return step.target.is_default && step.prefetch.empty() && !step.mmr && step.accept.matches_all() &&
          step.limit <= shared_limit_max;

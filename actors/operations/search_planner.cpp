@@ -25,6 +25,7 @@ class search_planner {
     plan.candidates = request_.candidates;
     plan.rerank = request_.rerank;
     plan.groups = request_.groups;
+    plan.window = request_.window;
     plan.root.limit = request_.limit;
     plan.root.threshold = request_.threshold;
     if (!request_.accept.matches_all()) plan.root.accept = request_.accept.for_vector(schema().vector_name());

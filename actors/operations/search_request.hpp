@@ -61,6 +61,7 @@ struct search_request {
   std::optional<rerank_options> rerank;
   double diversity = 0;
   std::optional<grouping> groups;
+  std::size_t window = 0;
   std::size_t limit = 10, offset = 0;  ///< count groups, if there are any
   selection show{.payload = {.whole = true}, .vector = true};
   bool compact = false;  ///< a response leaves out the aliases `data` and `metadata`

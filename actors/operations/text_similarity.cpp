@@ -50,7 +50,7 @@ reply<search_result> search_similar_texts(context& c, const std::string& name, s
   const float threshold = request.threshold.value_or(0);
   request.threshold.reset();
   auto found = co_await search(c, name, request);
-  if (!found || found->points.empty()) co_return found;
+  if (!found || found->points.empty() || request.rerank) co_return found;
   const float best = found->points.front().score;
   for (auto& hit : found->points) hit.score = hit.score < best ? hit.score / best : 1;
   std::erase_if(found->points, [threshold](const scored_point& hit) { return hit.score < threshold; });

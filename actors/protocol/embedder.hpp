@@ -5,6 +5,7 @@
 #include <functional>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/error.hpp"
@@ -68,6 +69,9 @@ class embedder {
  protected:
   ~embedder() = default;
 };
+
+/// A provider that fails on this text fails on all.
+inline constexpr std::string_view harmless_text = "test";
 
 /// Sending the same texts again would not help.
 inline bool is_provider_rejection(const failure& why) { return why.reason == failure_reason::provider_rejection; }

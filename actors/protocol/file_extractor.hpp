@@ -19,7 +19,7 @@ class file_extractor {
 
   virtual bool has_extractor() const = 0;
   /// Needs `has_extractor`. NOT_READY when the service fails, DEADLINE_EXCEEDED after the caller's deadline.
-  virtual boost::asio::awaitable<result<decoding>> extract(std::string_view bytes, bool is_html,
+  virtual boost::asio::awaitable<result<decoding>> extract(std::string_view bytes, std::string_view media_type,
                                                            const embedder::caller& who) = 0;
 
  protected:

@@ -13,12 +13,7 @@ class payload_view {
  public:
   explicit payload_view(std::string_view payload) {
     if (const auto parsed = parser_.parse(payload); parsed && parsed->is_object()) root_ = *parsed;
-    // The node writes `page` before `line`, and the metadata behind it.
-    bool has_page = false;
-    each([&](std::string_view name, json_value /*value*/) {
-      has_page = has_page || name == "page";
-      if (name == "line") paged_ = has_page;
-    });
+    paged_ = owns_page(root_);
   }
 
   json_value operator[](std::string_view name) const { return root_[name]; }

@@ -5,6 +5,7 @@
 
 #include "base/text_out.hpp"
 #include "base/work_limit.hpp"
+#include "storage/text/chunk_context.hpp"
 
 namespace waggle::documents {
 namespace {
@@ -72,20 +73,31 @@ stored_chunk::stored_chunk(point stored, seq_no seq) : data(std::move(stored)), 
   const auto payload = parse_payload(parser, data.payload);
   content = text_in(payload["content"]);
   heading = text_in(payload["heading"]);
+  context = context_in(payload);
   hash = text_in(payload["chunk_hash"]);
   index = number_in(payload["chunk_index"]);
   body = number_in(payload["staged"]["body"]);
 }
 
 chunk_draft stored_chunk::draft() const {
-  return {{content, body, heading}, hash, data.vector.empty() ? nullptr : &data.vector};
+  return {{content, body, heading, context}, hash, data.vector.empty() ? nullptr : &data.vector};
 }
 
 bool is_chunk_member(std::string_view name, bool paged) {
   constexpr std::array<std::string_view, 12> names = {
       "content",       "parent_id",     "chunk_index",     "heading",         "line",  "offset", "chunk_hash",
       "overlap_bytes", "document_hash", "document_source", "document_chunks", "staged"};
-  return std::ranges::find(names, name) != names.end() || (paged && name == "page");
+  return std::ranges::find(names, name) != names.end() || name == chunk_context_member || (paged && name == "page");
+}
+
+bool owns_page(json_value payload) {
+  if (!payload.is_object()) return false;
+  bool has_page = false;
+  for (const auto member : payload.as_object()) {
+    if (member.key == "line") return has_page;
+    has_page = has_page || member.key == "page";
+  }
+  return false;
 }
 
 bool has_pages(std::span<const chunk_draft> chunks) {
@@ -116,6 +128,7 @@ std::vector<std::string> payloads_of(const std::string& document, const version_
     json_writer w(payload);
     w.begin_object().member("content", chunk.content).member("parent_id", document).member("chunk_index", index);
     if (!chunk.heading.empty()) w.member("heading", chunk.heading);
+    if (!chunk.context.empty()) w.member(chunk_context_member, chunk.context);
     if (paged) w.member("page", first_word.page);
     w.member("line", first_word.line).member("offset", at.offset);
     if (!chunk.hash.empty()) w.member("chunk_hash", chunk.hash);
@@ -160,12 +173,12 @@ std::optional<pending_manifest> manifest_in(std::string_view payload) {
                           text_in(staged["replaces"])};
 }
 
-std::optional<published_version> version_in(std::string_view payload, bool paged) {
+std::optional<published_version> version_in(std::string_view payload) {
   thread_local json_parser parser;
   const auto stored = parse_payload(parser, payload);
   if (!stored["document_hash"].is_string()) return std::nullopt;
   return published_version{
-      {text_in(stored["document_hash"]), text_in(stored["document_source"]), metadata_in(stored, paged)},
+      {text_in(stored["document_hash"]), text_in(stored["document_source"]), metadata_in(stored, owns_page(stored))},
       number_in(stored["document_chunks"])};
 }
 

@@ -44,7 +44,7 @@ struct pending_manifest {
 /// A stored point of a document. Nothing is trusted: a client can edit a payload, or upload one in a backup.
 struct stored_chunk {
   point data;
-  std::string content, heading, hash;
+  std::string content, heading, context, hash;
   std::uint64_t index = 0, body = 0;
   seq_no version;
 
@@ -55,6 +55,8 @@ struct stored_chunk {
 
 /// Whether chunks have a member of this name, so that metadata must not.
 bool is_chunk_member(std::string_view name, bool paged);
+/// Whether the payload's `page` is the chunk's own. The node writes that before `line`, and the metadata behind it.
+bool owns_page(json_value payload);
 bool has_pages(std::span<const chunk_draft> chunks);
 
 std::string chunk_id(const std::string& document, std::size_t index, std::size_t chunks);
@@ -76,6 +78,6 @@ struct published_version {
   std::uint64_t chunks = 0;
 };
 /// None unless the payload is that of a document's first chunk.
-std::optional<published_version> version_in(std::string_view payload, bool paged);
+std::optional<published_version> version_in(std::string_view payload);
 
 }  // namespace waggle::documents

@@ -69,9 +69,7 @@ bool is_head(std::string_view id) { return id.ends_with("#00"); }
 }  // namespace
 
 std::optional<published_version> stored_document::published() const {
-  const auto has_page_break = [](const stored_chunk& one) { return one.content.find('\f') != std::string::npos; };
-  if (current.empty()) return std::nullopt;
-  return version_in(current.front().data.payload, std::ranges::any_of(current, has_page_break));
+  return current.empty() ? std::nullopt : version_in(current.front().data.payload);
 }
 
 result<stored_document> read_document(const collection_reader& reader, const std::string& id) {

@@ -65,7 +65,8 @@ class current_chunks {
     if (wanted.vector == nullptr || found == by_hash_.end() || found->first != wanted.hash) return nullptr;
     const auto* chunk = found->second;
     by_hash_.erase(found);
-    const bool is_same = chunk->content == wanted.content && chunk->heading == wanted.heading;
+    const bool is_same =
+        chunk->content == wanted.content && chunk->heading == wanted.heading && chunk->context == wanted.context;
     return is_same && payload_bytes <= chunk->data.payload.size() + payload_growth_max ? chunk : nullptr;
   }
 
@@ -181,7 +182,8 @@ document_op store_vectors(const stored_document& stored, const model_results& re
 
 std::string refusal_of_chunk(const stored_chunk& chunk) {
   return "The model refused chunk " + std::to_string(chunk.index) +
-         ", also in parts; the node's log has its explanation. Change that text, and put the document again";
+         ", also in parts, or failed on it; the node's log has its explanation. Change that text, and put the document "
+         "again";
 }
 
 }  // namespace
@@ -218,7 +220,7 @@ void reuse_vectors(std::span<chunk_draft> chunks, std::span<const stored_chunk> 
     if (found == by_hash.end()) continue;
     // A client may have given the point another text and vector. Only front matter and headings stand before a body.
     const auto has = trim_space(found->second->content);
-    const bool may_begin_otherwise = chunk.body != 0 || has.starts_with("---");
+    const bool may_begin_otherwise = chunk.body != 0 || front_matter_of(has).end != 0;
     if (has == trim_space(chunk.content) ||
         (may_begin_otherwise && has.ends_with(trim_space(chunk.content.substr(chunk.body)))))
       chunk.vector = &found->second->data.vector;

@@ -244,6 +244,13 @@ groups:
           summary: HiveHub rejects the usage of tenant {{ $labels.tenant_id }}
           runbook: docs/operations/runbooks.md#usage-reports-are-stuck
 
+      - alert: WaggleEmbeddingStalled
+        expr: waggle_embedding_stalled_seconds > 600
+        labels: {severity: warning}
+        annotations:
+          summary: Documents on {{ $labels.instance }} have not been embedded for 10 minutes
+          runbook: docs/operations/runbooks.md#documents-are-not-embedded
+
       - alert: WaggleUsageDrift
         expr: max by (cluster, instance) (waggle_usage_drift) > 0
         for: 15m

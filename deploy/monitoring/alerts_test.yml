@@ -732,6 +732,30 @@ tests:
         eval_time: 40m
         exp_alerts: []
 
+  - name: WaggleEmbeddingStalled fires - the model stays down
+    interval: 1m
+    input_series:
+      - series: waggle_embedding_stalled_seconds{cluster="c", instance="n1"}
+        values: 0+60x20
+    alert_rule_test:
+      - alertname: WaggleEmbeddingStalled
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c, instance: n1}
+            exp_annotations:
+              summary: Documents on n1 have not been embedded for 10 minutes
+              runbook: docs/operations/runbooks.md#documents-are-not-embedded
+
+  - name: WaggleEmbeddingStalled is silent - the model restarts
+    interval: 1m
+    input_series:
+      - series: waggle_embedding_stalled_seconds{cluster="c", instance="n1"}
+        values: 0+60x5 0x15
+    alert_rule_test:
+      - alertname: WaggleEmbeddingStalled
+        eval_time: 15m
+        exp_alerts: []
+
   - name: WaggleUsageRejected fires - one tenant's reports are refused
     interval: 1m
     input_series:

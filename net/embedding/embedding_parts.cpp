@@ -129,7 +129,11 @@ result<embedder::vectors> embedding_parts::decode() const {
   std::vector<std::vector<weighted_vector>> by_text(texts_);
   for (const auto& done : answered_) {
     auto vectors = read_embedding_answer(*provider_, done.answer, done.parts.size());
-    if (!vectors) return vectors.error();
+    if (!vectors) {
+      auto why = vectors.error();
+      why.reason = failure_reason::provider_fault;
+      return why;
+    }
     for (std::size_t i = 0; i < done.parts.size(); ++i)
       by_text[done.parts[i].first].push_back({std::move((*vectors)[i]), static_cast<double>(done.parts[i].second)});
   }

@@ -17,7 +17,7 @@
 
 namespace waggle {
 namespace {
-constexpr int embedding_attempts_max = 3;
+constexpr int embedding_attempts_max = 3, pause_seconds_max = 60;
 
 http_client_request embedding_http_request(const embedding_provider& p, std::string body, std::string_view trace) {
   http_client_request request;
@@ -43,6 +43,7 @@ embeddings::embeddings(std::vector<embedding_provider> providers) {
   for (auto& p : providers) {
     auto name = p.name;
     turns_.emplace(name, std::make_shared<fair_semaphore>(p.concurrency));
+    resumes_ms_[name] = 0;
     if (p.extracts())
       extractor_ = std::move(p);
     else
@@ -151,11 +152,22 @@ boost::asio::awaitable<result<embedder::batch>> embeddings::fetch(const std::str
       parts.accept(std::move(*answer));
     else if (is_provider_rejection(answer.error()) && can_divide)
       parts.divide();
+    else if (is_provider_rejection(answer.error()))
+      co_return co_await blame(p, answer.error(), rest);
     else
       co_return answer.error();
   }
   batch decode = [parts = std::move(parts)] { return parts.decode(); };
   co_return decode;
+}
+
+boost::asio::awaitable<failure> embeddings::blame(const embedding_provider& p, failure rejection, const caller& who) {
+  const std::vector<std::string> texts(1, std::string(harmless_text));
+  auto request = embedding_http_request(p, embedding_request(p, texts, who.use), who.traceparent);
+  request.answer_bytes_max = embedding_answer_bytes_max(p, 1);
+  const auto answer = co_await post(p, request, "", texts, who, false);
+  if (answer) co_return rejection;
+  co_return is_provider_rejection(answer.error()) ? as_permanent(provider_failed(p, "it rejects every text")) : answer.error();
 }
 
 boost::asio::awaitable<result<std::vector<float>>> embeddings::score(const std::string& reranker, std::string_view query,
@@ -169,10 +181,10 @@ boost::asio::awaitable<result<std::vector<float>>> embeddings::score(const std::
   co_return read_rerank_answer(p, *answer, texts.size());
 }
 
-boost::asio::awaitable<result<file_extractor::decoding>> embeddings::extract(std::string_view bytes, bool is_html, const caller& who) {
+boost::asio::awaitable<result<file_extractor::decoding>> embeddings::extract(std::string_view bytes, std::string_view media_type, const caller& who) {
   const auto& p = extractor_.value();
   auto request = embedding_http_request(p, std::string(bytes), who.traceparent);
-  request.headers.push_back({"Content-Type", is_html ? "text/html" : "application/octet-stream"});
+  request.headers.push_back({"Content-Type", std::string(media_type)});
   request.answer_bytes_max = extract_answer_bytes_max;
   auto answer = co_await post(p, request, "", {}, who);
   // The extractor refuses a file with status 200, so this is a proxy or another service.
@@ -186,11 +198,24 @@ boost::asio::awaitable<result<std::string>> embeddings::post(const embedding_pro
                                                              std::string_view query, std::span<const std::string> texts, const caller& who, bool logs_refusal) {
   const auto now_ms = [] { return system_clock().steady_us() / 1000; };
   const auto until_ms = now_ms() + who.deadline_ms;
+  auto& resumes_ms = resumes_ms_.at(p.name);
   for (int attempt = 1;; ++attempt) {
     std::optional<fair_semaphore::ticket> turn(std::in_place, turns_.at(p.name), who.tenant);
     const bool granted = co_await turn->wait(std::chrono::milliseconds(std::max<std::int64_t>(until_ms - now_ms(), 0)));
     const auto left_ms = static_cast<int>(until_ms - now_ms());
     if (!granted || left_ms <= 0) co_return failure(ec::deadline_exceeded);
+    if (const auto held_ms = static_cast<int>(std::max<std::int64_t>(resumes_ms - now_ms(), 0)); held_ms > 0) {
+      turn.reset();
+      const int pause_ms = held_ms + embedding_backoff_ms(1);
+      if (pause_ms >= left_ms) {
+        auto held = provider_failed(p, "it has asked for a pause");
+        held.retry_after_seconds = held_ms / 1000 + 1;
+        co_return held;
+      }
+      co_await sleep_for(std::chrono::milliseconds(pause_ms));
+      --attempt;
+      continue;
+    }
     auto timed = request;
     timed.timeout_ms = std::min(p.timeout_ms, left_ms);
     auto reply = co_await client_.call(std::move(timed));
@@ -215,9 +240,13 @@ boost::asio::awaitable<result<std::string>> embeddings::post(const embedding_pro
     const int wait_seconds = parse_retry_after(find_header(reply->headers, "Retry-After"), system_clock().unix_ms() / 1000).value_or(0);
     const int pause_ms = 1000 * wait_seconds + embedding_backoff_ms(attempt);
     const bool transient = is_transient_refusal(status, reply->body);
+    // The limit is the account's, so it holds for every caller.
+    if (transient && wait_seconds > 0) resumes_ms = now_ms() + 1000 * std::int64_t{std::min(wait_seconds, pause_seconds_max)};
     if (!transient || attempt == embedding_attempts_max || now_ms() + pause_ms >= until_ms) {
       auto failed = provider_failed(p, "it answered status " + std::to_string(status), loggable_reason(reply->body, p.api_key, query, texts));
       if (!transient) failed = as_permanent(std::move(failed));
+      // Text Embeddings Inference answers 424 where others answer 500.
+      if (status == 500 || status == 424) failed.reason = failure_reason::provider_fault;
       failed.retry_after_seconds = std::max(failed.retry_after_seconds, wait_seconds);
       co_return failed;
     }

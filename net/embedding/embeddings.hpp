@@ -2,6 +2,7 @@
 // Embedding providers by name: `bm25`, built in, and any number of OpenAI-compatible endpoints; rerankers; and the extractor. They are read
 // from the file that the key `embedding.providers_file` names (docs/reference/configuration.md). Owned by the node; the list is immutable after
 // start; any thread.
+#include <atomic>
 #include <boost/asio/awaitable.hpp>
 #include <map>
 #include <memory>
@@ -68,11 +69,13 @@ class embeddings final : public embedder, public file_extractor {
   boost::asio::awaitable<result<std::vector<float>>> score(const std::string& reranker, std::string_view query,
                                                            std::span<const std::string> texts, const caller& who) override;
   bool has_extractor() const override { return extractor_.has_value(); }
-  boost::asio::awaitable<result<decoding>> extract(std::string_view bytes, bool is_html, const caller& who) override;
+  boost::asio::awaitable<result<decoding>> extract(std::string_view bytes, std::string_view media_type, const caller& who) override;
   /// Calls that wait for their turn, at all providers.
   std::size_t calls_waiting() const;
 
  private:
+  /// The provider's failure if it rejects even a harmless text, as some do for a wrong key. Otherwise `rejection`.
+  boost::asio::awaitable<failure> blame(const embedding_provider& p, failure rejection, const caller& who);
   /// The body of the answer to `request`, which is about `query` and `texts`. On the caller's context, in the tenant's turn, also within the
   /// provider's own timeout. Transient failures are retried.
   boost::asio::awaitable<result<std::string>> post(const embedding_provider& p, const http_client_request& request,
@@ -82,6 +85,7 @@ class embeddings final : public embedder, public file_extractor {
   std::map<std::string, embedding_provider> providers_, rerankers_;
   std::optional<embedding_provider> extractor_;
   std::map<std::string, std::shared_ptr<fair_semaphore>> turns_;  ///< of all
+  std::map<std::string, std::atomic<std::int64_t>> resumes_ms_;   ///< of all: when the last Retry-After ends
   http_client client_;
 };
 

@@ -28,6 +28,8 @@ result<extracted_file> read_extract_answer(const embedding_provider& p, std::str
   const auto text = (*root)["text"];
   if (!text.is_string() || !file.error.empty()) return provider_failed(p, "its answer has no text");
   file.text = text.as_string();
+  // Only the pages of a text that has a form feed are numbered.
+  if (const auto paged = (*root)["paged"]; paged.is_bool() && paged.as_bool()) file.text += '\f';
   file.title = short_string((*root)["title"]);
   if (const auto warnings = (*root)["warnings"]; warnings.is_array())
     for (const auto element : warnings.as_array())

@@ -13,6 +13,7 @@
 #include "net/rest/point_pages.hpp"
 #include "net/rest/point_writes.hpp"
 #include "net/rest/search_decoders.hpp"
+#include "net/rest/search_responses.hpp"
 #include "storage/json/point_request.hpp"
 #include "storage/json/vector_request.hpp"
 
@@ -129,6 +130,7 @@ std::string query_report(const ops::search_result& found, const ops::search_requ
     if (!out.has_room()) return;
     end_slice_if_over();
     w.begin_object().member("id", hit.row.id).member("score", hit.score);
+    rest::write_stage_scores(w, hit.stages);
     if (group != nullptr) w.member_raw("group", group->id);
     if (request.show.payload.any())
       write_short_payload(w, ops::select_payload(hit.row.payload, request.show.payload), hit_value_bytes_max);

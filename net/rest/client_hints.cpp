@@ -28,7 +28,6 @@ constexpr auto client_hints = std::to_array<client_hint>({
     {"max_batch_size", "atomic", is_count},
     {"parallel_workers", "atomic", is_count},
     {"cross_collection_reranking", "max_per_collection", is_flag},
-    {"cross_encoder_reranking", "semantic_reranking", is_off},
     {"payload", "score_threshold", is_list},  // the fields that a caller needs; it gets all
     {"prefix", "max_length", is_off},
     {"public_key", "data", is_off},

@@ -12,9 +12,11 @@
 #include "base/crypto.hpp"
 #include "base/limits.hpp"
 #include "base/text_out.hpp"
+#include "base/work_limit.hpp"
 #include "net/rest/data_request.hpp"
 #include "net/rest/document_puts.hpp"
 #include "net/rest/item_report.hpp"
+#include "net/rest/point_pages.hpp"
 
 namespace waggle::rest {
 namespace {
@@ -169,6 +171,15 @@ answer list_documents(document_context& c) {
   const auto source = http.parameter("source"), status = http.parameter("status");
   if (status && std::ranges::count(status_names, *status) == 0)
     co_return failure::validation("status", "must be ready, pending or failed");
+  page_request asked;
+  if (const auto text = http.parameter("filter"))
+    if (const auto read = asked.read_filter(*text); !read) co_return read.error();
+  const bool with_metadata = http.parameter("with_metadata") == "true";
+  const auto is_left_out = [&](const documents::document_summary& one) {
+    work_limit::check();
+    return (source && one.info.source != *source) || (status && name_of(one.status) != *status) ||
+           (asked.accept && !asked.accept->matches(one.id, one.info.metadata, false));
+  };
   const auto reader = co_await c.db.open(c.scope, c.scope.path_value(0), true);
   if (!reader) co_return reader.error();
   std::string out;
@@ -181,12 +192,21 @@ answer list_documents(document_context& c) {
   do {
     const auto page = co_await documents::list_documents(c, **reader, next, std::min(*limit, page_max));
     if (!page) co_return page.error();
-    for (const auto& one : page->documents) {
-      if ((source && one.info.source != *source) || (status && name_of(one.status) != *status)) continue;
-      write_summary(w.begin_object(), one);
+    auto selecting = c.db.compute(c.scope, [&]() -> result<std::vector<const documents::document_summary*>> {
+      std::vector<const documents::document_summary*> selected;
+      for (const auto& one : page->documents)
+        if (!is_left_out(one)) selected.push_back(&one);
+      return selected;
+    });
+    const auto selected = co_await std::move(selecting);
+    if (!selected) co_return selected.error();
+    for (const auto* one : *selected) {
+      write_summary(w.begin_object(), *one);
+      if (with_metadata) w.member_raw("metadata", one->info.metadata.empty() ? "{}" : one->info.metadata);
       w.end_object();
-      ++shown;
+      if (const auto room = c.scope.reserve_answer(out.size()); !room) co_return room.error();
     }
+    shown += selected->size();
     next = page->next;
   } while (shown == 0 && !next.empty() && c.scope.deadline_ms() > enough_ms);
   w.end_array();

@@ -30,7 +30,7 @@ inline std::vector<route_schema> with_document_routes(std::span<const route_sche
   const std::initializer_list<route_schema> own{
       {"POST /collections/{name}/documents", "{documents: [DocumentPut]}", "{documents: [NewDocument]}", ""},
       {"GET /collections/{name}/documents", "{documents: [Document], next_cursor?: string}", "",
-       "limit?: integer, cursor?: string, source?: string, status?: string"},
+       "limit?: integer, cursor?: string, source?: string, status?: string, filter?: string, with_metadata?: boolean"},
       {"PUT /collections/{name}/documents/{id}", "DocumentPut", "NewDocument", "replace?: boolean"},
       {"GET /collections/{name}/documents/{id}", "Document", "", "with_text?: boolean, wait_ms?: integer"},
       {"PATCH /collections/{name}/documents/{id}", "Document", "{metadata: object}", ""},

@@ -26,14 +26,14 @@ struct stored_file {
   std::vector<std::string> warnings;
 };
 
-ops::reply<extracted_file> extract_file(file_context& c, const uploaded_file& file, file_kind kind) {
+ops::reply<extracted_file> extract_file(file_context& c, const uploaded_file& file, file_format format) {
   if (!c.extractor.has_extractor())
     co_return file_refusal(file.id, "no_extractor",
                            "This node has no extractor for PDF, Office and HTML files; an operator runs "
                            "`waggle-extract --listen`, and adds it to embedding.providers_file with type \"extract\"",
                            ec::unsupported_provider);
   const embedder::caller who{c.scope.who().tenant(), c.scope.deadline_ms(), c.scope.traceparent()};
-  const auto decode = co_await c.extractor.extract(file.bytes, kind == file_kind::html, who);
+  const auto decode = co_await c.extractor.extract(file.bytes, format.media_type, who);
   if (!decode && decode.error().code == ec::deadline_exceeded)
     co_return file_refusal(file.id, "timeout",
                            "The extractor did not read the file within the request's deadline; retry, split the file, "
@@ -84,7 +84,7 @@ ops::reply<stored_file> store_file(file_context& c, const std::string& collectio
     return format.needs_extractor() ? extracted_file() : read_text_file(file.bytes, format.kind);
   });
   auto content = co_await std::move(reading);
-  if (content && format.needs_extractor()) content = co_await extract_file(c, file, format.kind);
+  if (content && format.needs_extractor()) content = co_await extract_file(c, file, format);
   if (!content) co_return content.error();
   auto converting =
       c.db.take_in(c.scope, [&] { return document_of_file(file, format.kind, *content, payload_bytes_max); });

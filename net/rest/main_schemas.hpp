@@ -26,12 +26,14 @@ inline std::vector<named_schema> with_main_schemas(std::span<const named_schema>
       {"Query",
        "{text?: string, vector?: AnyVector, using?: string, sparse?: SparseVector, sparse_using?: string, "
        "mode?: QueryMode, alpha?: number, filter?: Filter, limit?: integer, offset?: integer, threshold?: number, "
-       "rerank?: boolean | Rerank, diversity?: number, group_by?: string, group_size?: integer, "
+       "rerank?: boolean | Rerank, diversity?: number, group_by?: string, group_size?: integer, window?: integer, "
        "with_payload?: boolean | [string], with_vector?: boolean, ef?: integer, exact?: boolean}"},
       {"QueryMode", "\"keyword\" | \"semantic\" | \"hybrid\""},
       {"QueryHit",
        "{id: string, score: number, group?: any, payload?: object, vector?: [number], named_vectors?: object, "
-       "distance?: number}"},
+       "distance?: number, scores?: StageScores, before?: [Neighbour], after?: [Neighbour]}"},
+      {"StageScores", "{vector?: number, text?: number, rerank?: number}"},
+      {"Neighbour", "{id: string, payload?: object}"},
       {"Queried", "{results: [QueryHit], mode: QueryMode, duration_ms: number}"},
       {"QueryResult",
        "{index: integer, status: \"ok\" | \"error\", results?: [QueryHit], mode?: QueryMode, code?: string, "

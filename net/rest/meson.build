@@ -7,7 +7,7 @@ rest_requests_lib = static_library('waggle_rest_requests',
   include_directories: root_inc, dependencies: [auth_dep, json_dep, query_dep, text_dep])
 rest_requests_dep = declare_dependency(link_with: rest_requests_lib, dependencies: [json_dep, query_dep, text_dep])
 rest_deps = [rest_requests_dep, audit_dep, operations_dep, documents_dep, peers_dep, identity_dep, config_dep,
-  metrics_dep, tenancy_dep, metering_dep]
+  markdown_fields_dep, metrics_dep, tenancy_dep, metering_dep]
 rest_lib = static_library('waggle_rest',
   custom_target(kwargs: hot_unit, output: 'pipeline.unity.cpp', input: [
     'audit_trail.cpp', 'credential_recheck.cpp', 'encoded_request.cpp', 'handler.cpp', 'node_lines.cpp', 'open_stream.cpp', 'openapi.cpp', 'operation_call.cpp', 'pipeline.cpp',

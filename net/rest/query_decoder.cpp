@@ -1,6 +1,7 @@
 // The body of POST /collections/{name}/query. It has no aliases, and refuses what it would not use.
 #include <algorithm>
 
+#include "actors/operations/chunk_windows.hpp"
 #include "base/limits.hpp"
 #include "net/rest/search_decoders.hpp"
 
@@ -95,7 +96,10 @@ result<ops::search_request> read_query(json_members body, std::size_t limit_max)
   if (const auto least = fields.optional_number({"threshold"})) request.threshold = static_cast<float>(*least);
   request.groups = read_group_by(fields);
   read_rerank(fields, limit_max, request);
+  // A threshold is on the last score that measures relevance.
+  if (request.rerank) request.rerank->threshold.swap(request.threshold);
   read_diversity(fields, request);
+  request.window = fields.integer({"window"}, 0, 0, ops::window_max);
   request.show.payload = read_with_payload(fields);
   request.show.vector = fields.boolean({"with_vector"}, false);
   request.ef = fields.integer({"ef"}, 0, 0, limits::ef_search_max);

@@ -245,7 +245,7 @@ constexpr route_schema schemas[] = {
     {"POST /intelligent_search", "TextsFound", "{query: string, collections?: [string], max_results|limit|k|top_k?: integer," WAGGLE_MATCHING
      " domain_expansion?: boolean, mmr_enabled?: boolean, mmr_lambda?: number, technical_focus?: boolean}", ""},
     {"POST /semantic_search", "TextsFound", "{query: string, collection: string, max_results|limit|k|top_k?: integer, offset?: integer," WAGGLE_MATCHING
-     " semantic_reranking?: boolean}", ""},
+     " semantic_reranking?: boolean, cross_encoder_reranking?: boolean}", ""},
     {"POST /contextual_search", "TextsFound", "{query: string, collection: string, context_filters?: object, context_boost?: object, context_weight?: number, context_reranking?: boolean," WAGGLE_MATCHING
      " max_results|limit|k|top_k?: integer, offset?: integer}", ""},
     // GraphQL
@@ -461,7 +461,7 @@ constexpr route_schema schemas[] = {
     {"POST /vectorizer/batch_search", "{collection: string, count: integer, succeeded: integer, failed: integer,"
      " results: [{index: integer, status: string, query?: string, results?: [VectorizerHit], total_results?: integer, limit?: integer, collection?: string, error?: string} | [VectorizerHit]]}",
      "{collection: string, queries: [{query?: string, vector?: [number], limit?: integer," WAGGLE_VECTORIZER_MATCHING "} | string], limit?: integer, filter?: object, config?: BatchOptions}", ""},
-    {"POST /vectorizer/semantic_search", "VectorizerTexts", "{query: string, collection: string, max_results?: integer, semantic_reranking?: boolean," WAGGLE_VECTORIZER_MATCHING "}", ""},
+    {"POST /vectorizer/semantic_search", "VectorizerTexts", "{query: string, collection: string, max_results?: integer, semantic_reranking?: boolean, cross_encoder_reranking?: boolean," WAGGLE_VECTORIZER_MATCHING "}", ""},
     {"POST /vectorizer/contextual_search", "VectorizerTexts", "{query: string, collection: string, context_filters?: object, max_results?: integer, context_weight?: number, context_reranking?: boolean,"
      WAGGLE_VECTORIZER_MATCHING "}", ""},
     {"POST /vectorizer/multi_collection_search", "VectorizerTexts", "{query: string, collections: [string], max_per_collection?: integer, max_total_results?: integer, cross_collection_reranking?: boolean,"

@@ -133,9 +133,10 @@ void read_search_options(decoder& fields, std::size_t limit_max, search_request&
   request.compact = fields.boolean({"compact"}, false);
 }
 
-void read_rerank(decoder& fields, std::size_t limit_max, search_request& request) {
+namespace {
+
+void read_rerank_options(decoder& fields, json_value given, std::size_t limit_max, search_request& request) {
   constexpr std::size_t candidates_default = 50, candidates_max = 1000;
-  const auto given = fields.member({"rerank"});
   if (given.missing() || (given.is_bool() && !given.as_bool())) return;
   auto& options = request.rerank.emplace();
   options.query = request.text;
@@ -164,6 +165,17 @@ void read_rerank(decoder& fields, std::size_t limit_max, search_request& request
     fields.refuse("rerank.candidates", "must be at least offset + limit, and at most " + std::to_string(most) +
                                            "; it is " + std::to_string(request.candidates) +
                                            R"(. Set it for all pages, as in "rerank": {"candidates": 200})");
+}
+
+}  // namespace
+
+void read_rerank(decoder& fields, std::size_t limit_max, search_request& request) {
+  read_rerank_options(fields, fields.member({"rerank"}), limit_max, request);
+}
+
+void read_cross_encoder(decoder& fields, std::size_t limit_max, search_request& request) {
+  if (fields.boolean({"cross_encoder_reranking"}, false))
+    read_rerank_options(fields, fields.member({"cross_encoder_reranking"}), limit_max, request);
 }
 
 void read_fusion(decoder& fields, const char* default_algorithm, std::size_t limit_max, search_request& request) {
@@ -313,6 +325,7 @@ result<ops::context_search> read_semantic_search(json_members body, std::size_t 
   request.search.text = read_query_text(fields, {"query"});
   read_search_options(fields, limit_max, request.search);
   request.search.limit = read_max_results(fields, limit_max);
+  read_cross_encoder(fields, limit_max, request.search);
   return unless_failed(fields, request);
 }
 

@@ -54,6 +54,8 @@ sparse_vector read_query_sparse(decoder& fields, std::string_view name = "query_
 void read_optional_vector(decoder& fields, ops::search_request& request);
 /// Call it once the request has its text, page and groups.
 void read_rerank(decoder& fields, std::size_t limit_max, ops::search_request& request);
+/// The same for Vectorizer's `cross_encoder_reranking`.
+void read_cross_encoder(decoder& fields, std::size_t limit_max, ops::search_request& request);
 /// `algorithm`, `dense_k` and `sparse_k`. Call it once the request has its alpha and its sparse vector.
 void read_fusion(decoder& fields, const char* default_algorithm, std::size_t limit_max, ops::search_request& request);
 /// `domain_expansion`, `mmr_enabled` and `mmr_lambda`.

@@ -1,5 +1,6 @@
 #include "net/rest/search_responses.hpp"
 
+#include "actors/operations/chunk_windows.hpp"
 #include "base/clock.hpp"
 #include "base/time_slice.hpp"
 #include "net/rest/item_report.hpp"
@@ -55,6 +56,21 @@ void write_hit_data(json_writer& w, const found_row& hit, const collection_confi
   }
 }
 
+void write_window(json_writer& w, const ops::search_result& found, const found_row& hit,
+                  const ops::search_request& request) {
+  for (const auto side : {ops::window_side::before, ops::window_side::after}) {
+    w.key(side == ops::window_side::before ? "before" : "after").begin_array();
+    for (const auto* chunk : window_of(found, hit, request.window, side)) {
+      end_slice_if_over();
+      w.begin_object().member("id", chunk->row.id);
+      if (request.show.payload.any())
+        w.member_raw("payload", ops::select_payload(payload_json(*chunk), request.show.payload));
+      w.end_object();
+    }
+    w.end_array();
+  }
+}
+
 void write_search_trace(json_writer& w, const search_explain& trace) {
   w.begin_object().member("visited_nodes", trace.visited_nodes);
   w.member("ef_search", trace.ef).member("hnsw_search_ms", in_milliseconds(trace.graph_us));
@@ -76,6 +92,15 @@ void write_search_trace(json_writer& w, const search_explain& trace) {
 
 }  // namespace
 
+void write_stage_scores(json_writer& w, const ops::stage_scores& scores) {
+  if (!scores.any()) return;
+  w.key("scores").begin_object();
+  if (scores.vector) w.member("vector", *scores.vector);
+  if (scores.text) w.member("text", *scores.text);
+  if (scores.rerank) w.member("rerank", *scores.rerank);
+  w.end_object();
+}
+
 result<void> write_hits(call_context& scope, std::string& written, json_writer& w, const ops::search_result& found,
                         const ops::search_request& request, bool distances) {
   auto fits = size_of_hits(found, request).reserve(scope, written);
@@ -86,7 +111,9 @@ result<void> write_hits(call_context& scope, std::string& written, json_writer& 
     if (!fits) return;
     w.begin_object().member("id", hit.row.id).member("score", hit.score);
     if (group != nullptr) w.member_raw("group", group->id);
+    if (request.needs_model) write_stage_scores(w, hit.stages);  // only `/query` has them
     write_hit_data(w, hit, found.config(), request, floats);
+    if (request.window != 0) write_window(w, found, hit, request);
     if (distances) w.member("distance", hit.distance);
     w.end_object();
     if (written.size() > reserved) fits = answer_fits(scope, written.size());

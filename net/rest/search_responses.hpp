@@ -14,6 +14,8 @@ inline std::string_view payload_json(const found_row& point) {
   return point.row.payload.empty() ? "{}" : point.row.payload;
 }
 
+/// The member `scores`, if the hit was fused or reranked.
+void write_stage_scores(json_writer& w, const ops::stage_scores& scores);
 /// An array of hits. `written` is what `w` writes to.
 result<void> write_hits(call_context& scope, std::string& written, json_writer& w, const ops::search_result& found,
                         const ops::search_request& request, bool distances);

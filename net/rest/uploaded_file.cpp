@@ -9,11 +9,14 @@
 #include "base/names.hpp"
 #include "base/text_out.hpp"
 #include "storage/payload/payload.hpp"
+#include "storage/text/document_formats.hpp"
+#include "storage/text/markdown_fields.hpp"
+#include "storage/text/utf16.hpp"
 
 namespace waggle::rest {
 namespace {
 
-constexpr auto known_formats = std::to_array<file_format>({
+constexpr auto text_formats = std::to_array<file_format>({
     {"md", "markdown", file_kind::markdown},
     {"markdown", "markdown", file_kind::markdown},
     {"mdx", "markdown", file_kind::markdown},
@@ -21,13 +24,6 @@ constexpr auto known_formats = std::to_array<file_format>({
     {"txt", "text", file_kind::plain},
     {"text", "text", file_kind::plain},
     {"rst", "restructuredtext", file_kind::plain},
-    {"pdf", "pdf", file_kind::binary},
-    {"docx", "docx", file_kind::binary},
-    {"pptx", "pptx", file_kind::binary},
-    {"xlsx", "xlsx", file_kind::binary},
-    {"html", "html", file_kind::html},
-    {"htm", "html", file_kind::html},
-    {"xhtml", "html", file_kind::html},
     {"c", "c", file_kind::code},
     {"h", "c", file_kind::code},
     {"cpp", "cpp", file_kind::code},
@@ -56,43 +52,22 @@ constexpr auto known_formats = std::to_array<file_format>({
     {"yml", "yaml", file_kind::code},
 });
 
-constexpr std::string_view white_space = " \t\r\n\f\v";
+constexpr auto known_formats = [] {
+  std::array<file_format, text_formats.size() + extracted_kinds.size()> all{};
+  auto* next = std::ranges::copy(text_formats, all.data()).out;
+  for (const auto& one : extracted_kinds) *next++ = {one.ending, one.format, file_kind::extracted, one.media_type};
+  return all;
+}();
 
-std::string_view trimmed(std::string_view text) {
-  text.remove_prefix(std::min(text.size(), text.find_first_not_of(white_space)));
-  return text.substr(0, text.find_last_not_of(white_space) + 1);
-}
-
-std::string_view take_line(std::string_view& rest) {
-  const auto line = rest.substr(0, rest.find('\n'));
-  rest.remove_prefix(std::min(rest.size(), line.size() + 1));
-  return line;
-}
-
-/// Removes the front matter, and returns its `title` if that is a plain or simply quoted scalar on one line.
-std::string_view take_front_matter(std::string_view& text) {
-  constexpr std::string_view key = "title:";
-  auto rest = text;
-  if (trimmed(take_line(rest)) != "---") return {};
-  for (std::string_view title; !rest.empty();) {
-    const auto line = take_line(rest);
-    if (line.starts_with(key)) title = trimmed(line.substr(key.size()));
-    if (trimmed(line) != "---") continue;
-    text = rest;
-    if (title.size() >= 2 && (title.front() == '"' || title.front() == '\'') && title.back() == title.front())
-      return title.substr(1, title.size() - 2);
-    return title.find_first_of("|>[{\"'") == 0 ? std::string_view() : title;
+/// An upload takes no other member of the front matter: the file's author could overwrite its list of readers.
+std::string markdown_title(std::string_view text) {
+  json_parser parser;
+  for (const auto& [name, json] : markdown_fields(text)) {
+    if (name != "title") continue;
+    const auto value = parser.parse(json);
+    return value && value->is_string() ? std::string(value->as_string()) : "";
   }
   return {};
-}
-
-/// That of the front matter, or else the heading with which the text begins.
-std::string markdown_title(std::string_view text) {
-  constexpr std::size_t bytes_max = 1024;
-  auto title = take_front_matter(text);
-  text = trimmed(text);
-  if (title.empty() && text.starts_with("# ")) title = trimmed(take_line(text).substr(2));
-  return title.size() <= bytes_max ? std::string(title) : "";
 }
 
 }  // namespace
@@ -119,6 +94,8 @@ result<file_format> format_of_file(const std::string& id, bool takes_code) {
 }
 
 extracted_file read_text_file(std::string_view bytes, file_kind kind) {
+  const auto converted = marked_utf16_as_utf8(bytes);
+  if (converted) bytes = *converted;
   constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";
   if (bytes.starts_with(byte_order_mark)) bytes.remove_prefix(byte_order_mark.size());
   extracted_file content;
@@ -161,7 +138,7 @@ result<documents::document_input> document_of_file(const uploaded_file& file, fi
   }
   if (content.text.size() > documents::text_bytes_max)
     return file_refusal(file.id, "too_large", "The file has more than 16 MiB of text; split it", ec::payload_too_large);
-  if (trimmed(content.text).empty()) return file_refusal(file.id, "empty", "The file has no text");
+  if (trim_space(content.text).empty()) return file_refusal(file.id, "empty", "The file has no text");
   auto metadata = file_metadata(file, content.title, payload_bytes_max);
   if (!metadata) return metadata.error();
   documents::document_input input;

@@ -10,14 +10,15 @@
 namespace waggle::rest {
 
 /// Only Vectorizer's route takes `code`, which is read as plain text.
-enum class file_kind : std::uint8_t { markdown, plain, code, html, binary };
+enum class file_kind : std::uint8_t { markdown, plain, code, extracted };
 
 struct file_format {
   std::string_view ending;    ///< in lower case, without the dot
   std::string_view language;  ///< as Vectorizer reports it
   file_kind kind;
+  std::string_view media_type = {};  ///< for the extractor
 
-  bool needs_extractor() const { return kind == file_kind::html || kind == file_kind::binary; }
+  bool needs_extractor() const { return kind == file_kind::extracted; }
 };
 
 struct uploaded_file {

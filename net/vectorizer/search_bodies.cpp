@@ -77,6 +77,7 @@ ops::search_request search_reader::semantic() {
   auto request = read_text("max_results");
   request.mode = ops::search_mode::semantic;
   request.threshold = request.threshold.value_or(default_threshold);
+  rest::read_cross_encoder(fields_, limit_max_, request);
   return request;
 }
 

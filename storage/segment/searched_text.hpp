@@ -10,7 +10,7 @@
 namespace waggle {
 
 inline std::optional<std::string> searched_text(std::string_view payload, const text_analysis& analysis) {
-  if (analysis.fields) return weighted_text(payload, *analysis.fields);
+  if (const auto fields = parsed_fields(payload, analysis); !fields.empty()) return weighted_text(payload, fields);
   auto content = text_content(payload);
   return content ? std::move(*content) : std::nullopt;
 }

@@ -53,7 +53,8 @@ class text_part {
     work_limit::check();
     count_payloads_parsed(1);
     const auto read = part_.rows().partial_row(row, row_parts::payload);
-    if (const auto& fields = part_.rows().analysis()->fields) return phrases.matches_any(field_texts(read.payload, *fields));
+    if (const auto fields = parsed_fields(read.payload, *part_.rows().analysis()); !fields.empty())
+      return phrases.matches_any(field_texts(read.payload, fields));
     const auto content = text_content(read.payload);
     return content && *content && phrases.matches(**content);
   }

@@ -35,27 +35,14 @@ bool is_adornment(std::string_view line) {
 /// In AsciiDoc, such as `[source,sh]` above a block of code.
 bool is_attribute_list(std::string_view line) { return line.starts_with('[') && line.find(']') == line.size() - 1; }
 
-/// 0 without front matter, or if nothing follows it.
-std::size_t front_matter_end(std::string_view document) {
-  constexpr std::size_t bytes_max = 8192;
-  auto line = line_at(document, 0);
-  if (line.text != "---") return 0;
-  line = line_at(document, line.next);
-  if (line.text.find(':') == std::string_view::npos) return 0;
-  while (line.next < std::min(bytes_max, document.size())) {
-    line = line_at(document, line.next);
-    if (line.text == "---" || line.text == "...") return trim_space(document.substr(line.next)).empty() ? 0 : line.next;
-  }
-  return 0;
-}
-
 class section_finder {
  public:
   section_finder(std::string_view document, text_syntax syntax)
       : document_(document), is_markdown_(syntax == text_syntax::markdown) {}
 
   std::vector<document_section> run() {
-    auto at = is_markdown_ ? front_matter_end(document_) : 0;
+    auto at = is_markdown_ ? front_matter_of(document_).end : 0;
+    if (trim_space(document_.substr(at)).empty()) at = 0;
     sections_.push_back({0, at, at, {}});
     // The last one takes the rest, which bounds the memory for a text of nothing but headings.
     constexpr std::size_t sections_max = 100'000;
@@ -144,7 +131,7 @@ class section_finder {
     return heading{marks, trim_space(title), line};
   }
 
-  /// A style has the level of its first appearance.
+  /// A style has the level of its first appearance, unless the text has only Markdown's two.
   std::optional<heading> underlined_heading(const text_line& first) {
     const bool is_overlined = is_adornment(first.text);
     if (is_markdown_ && is_attribute_list(first.text)) return std::nullopt;
@@ -157,7 +144,9 @@ class section_finder {
     const auto style = std::string(is_overlined ? 2 : 1, under.text.front());
     const auto known = static_cast<std::size_t>(std::ranges::find(styles_, style) - styles_.begin());
     if (known == styles_.size()) styles_.push_back(style);
-    return heading{known + 1, trim_space(title.text), under};
+    const auto is_setext = [](const std::string& one) { return one == "=" || one == "-"; };
+    const auto above = is_markdown_ && std::ranges::all_of(styles_, is_setext) ? std::size_t{style == "-"} : known;
+    return heading{above + 1, trim_space(title.text), under};
   }
 
   const std::string_view document_;
@@ -176,6 +165,26 @@ class section_finder {
 std::string_view trim_space(std::string_view text) {
   text = text.substr(0, text.find_last_not_of(white_space) + 1);
   return text.substr(std::min(text.find_first_not_of(white_space), text.size()));
+}
+
+front_matter front_matter_of(std::string_view document) {
+  const auto fence = line_at(document.substr(0, front_matter_bytes_max), 0);
+  const bool is_toml = fence.text == "+++";
+  if (!is_toml && fence.text != "---") return {};
+  // Otherwise the dashes are a rule above the text.
+  bool has_member = is_toml;
+  for (auto at = fence.next; at < std::min(front_matter_bytes_max, document.size());) {
+    const auto line = line_at(document, at);
+    if (has_member && (line.text == fence.text || (!is_toml && line.text == "...")))
+      return {document.substr(fence.next, at - fence.next), line.next, is_toml};
+    if (line.next > front_matter_bytes_max) break;
+    if (!has_member && !line.text.starts_with('#')) {
+      has_member = line.text.contains(':');
+      if (!has_member) break;
+    }
+    at = line.next;
+  }
+  return {};
 }
 
 std::vector<document_section> sections_of(std::string_view document, text_syntax syntax) {

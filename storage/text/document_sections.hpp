@@ -14,6 +14,15 @@ enum class text_syntax : std::uint8_t { markdown, plain };
 inline constexpr std::string_view white_space = " \t\n\v\f\r";
 std::string_view trim_space(std::string_view text);
 
+inline constexpr std::size_t front_matter_bytes_max = 8192;
+/// YAML between lines of `---`, or TOML between lines of `+++`.
+struct front_matter {
+  std::string_view text;
+  std::size_t end = 0;  ///< behind its last line; 0 if the document has none
+  bool is_toml = false;
+};
+front_matter front_matter_of(std::string_view document);
+
 /// Offsets are into the document. A section ends where the next begins.
 struct document_section {
   std::size_t begin = 0;

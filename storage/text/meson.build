@@ -8,10 +8,14 @@ text_lib = static_library('waggle_text', stopword_lists,
     'embedding.cpp', 'icu_words.cpp', 'paged_postings.cpp', 'phrases.cpp', 'postings.cpp', 'sealed_scorer.cpp', 'sparse_lists.cpp',
     'field_analyzer.cpp', 'stemmer.cpp', 'stopwords.cpp', 'token_steps.cpp', 'word_lists.cpp']),
   custom_target(kwargs: core_unit, output: 'documents.unity.cpp', input: [
-    'document_chunks.cpp', 'document_sections.cpp', 'inline_data.cpp', 'text_fields.cpp', 'token_estimate.cpp']),
+    'document_chunks.cpp', 'document_sections.cpp', 'heading_text.cpp', 'inline_data.cpp', 'text_fields.cpp',
+    'token_estimate.cpp', 'utf16.cpp']),
   'candidate_scorer.cpp',
-  dependencies: [icu_dep, stemmer_dep, base_dep], include_directories: root_inc)
+  dependencies: [cmark_dep, icu_dep, stemmer_dep, base_dep], include_directories: root_inc)
 text_dep = declare_dependency(link_with: text_lib, dependencies: [icu_dep, stemmer_dep, base_dep])
+markdown_fields_lib = static_library('waggle_markdown_fields', 'markdown_fields.cpp',
+  override_options: cold_code, dependencies: [text_dep, toml_dep, yaml_dep], include_directories: root_inc)
+markdown_fields_dep = declare_dependency(link_with: markdown_fields_lib)
 bm25_vectors_deps = [text_dep, cpp.find_library('murmurhash')]
 bm25_vectors_lib = static_library('waggle_bm25_vectors',
   custom_target(kwargs: core_unit, output: 'bm25_vectors.unity.cpp', input: ['bm25_vectors.cpp', 'qdrant_tokens.cpp']),

@@ -3,6 +3,7 @@
 #include "base/checksum.hpp"
 #include "base/joined_content.hpp"
 #include "base/json.hpp"
+#include "storage/text/chunk_context.hpp"
 
 namespace waggle {
 namespace {
@@ -27,7 +28,11 @@ void visit_fields(std::string_view payload, std::span<const text_field> fields, 
   if (payload.empty()) return;
   const auto parsed = parser.parse(payload);
   if (!parsed) return;
-  for (const auto& field : fields) visit_strings(*parsed, field.key, field, sink);
+  for (const auto& field : fields) {
+    if (field.key == "content")
+      if (const auto context = context_in(*parsed); !context.empty()) sink(field, context);
+    visit_strings(*parsed, field.key, field, sink);
+  }
 }
 
 }  // namespace
@@ -39,6 +44,15 @@ bool has_joined_content(std::string_view payload) {
   std::uint64_t checksum = 0;
   return parsed && (*parsed)["content"].is_string() && (*parsed)[joined_content_mark].get_uint64(checksum) &&
          checksum == crc32c((*parsed)["content"].as_string());
+}
+
+std::span<const text_field> parsed_fields(std::string_view payload, const text_analysis& analysis) {
+  static const text_field content{"content"};
+  if (analysis.fields) return *analysis.fields;
+  if (!may_have_context(payload)) return {};
+  thread_local json_parser parser;
+  const auto parsed = parser.parse(payload);
+  return {&content, parsed && !context_in(*parsed).empty() ? 1U : 0U};
 }
 
 bool are_valid_text_fields(std::span<const text_field> fields) {

@@ -15,7 +15,10 @@ bool has_joined_content(std::string_view payload);
 /// Keys of 1 to 256 bytes that ascend, and weights from 1 that add up to at most 32.
 bool are_valid_text_fields(std::span<const text_field> fields);
 
-/// Each string that a field reaches, once.
+/// The fields to read of this payload. None where its `content` is all that is searched.
+std::span<const text_field> parsed_fields(std::string_view payload, const text_analysis& analysis);
+
+/// Each string that a field reaches, once. `content` also reaches a chunk's context.
 std::vector<std::string> field_texts(std::string_view payload, std::span<const text_field> fields);
 /// What is indexed: each of them as often as its weight says, which is the simple BM25F of Robertson, Zaragoza and
 /// Taylor (2004).

@@ -90,6 +90,7 @@ REQUIRED = {
 OWN = {"waggle_jobs_gathered_total", "waggle_data_encrypted", "waggle_cluster_backup_success_timestamp_seconds", "waggle_cluster_backup_failed", "waggle_cluster_backup_tenants_missing", "waggle_cluster_backup_overdue",
        "waggle_raft_log_bytes", "waggle_backups_corrupt_total", "waggle_backup_schedule_runs_total", "waggle_streams_open", "waggle_log_batches_total", "waggle_log_entries_total", "waggle_tenant_accounts_in_memory",
        "waggle_tenant_bytes_total", "waggle_tenant_stores_open", "waggle_usage_recounts_total", "waggle_model_calls_waiting",
+       "waggle_embedding_backlog_chunks", "waggle_embedding_stalled_seconds",
        "waggle_offload_fetch_seconds", "waggle_offloaded_tenants", "waggle_offload_blocked_tenants", "waggle_offload_garbage_objects",
        "waggle_paged_segments", "waggle_block_cache_bytes", "waggle_block_cache_lookups_total", "waggle_block_read_bytes_total",
        "waggle_class_waiting_jobs", "waggle_class_cpu_seconds_total", "waggle_staged_writes_total", "waggle_tenant_work_seconds_total"}

@@ -153,7 +153,8 @@ class Tenant:
             self.wait_until_distributed()
         if "documents" in self.features:
             self.deployment.model.stop()
-            assert Library(api.client, "library").create().put("pending", MARKER)["status"] == "pending"
+            put = Library(api.client, "library").create().put("pending", MARKER, metadata={"title": "Almanac"})
+            assert put["status"] == "pending"
         if "reembedding" in self.features:
             self.deployment.model.stop()
             notes = Library(api.client, "notes").create(embedding_provider="none")

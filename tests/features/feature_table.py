@@ -107,6 +107,8 @@ def documents(tenant):
     library = Library(tenant.client(), "library")
     Cluster.wait_until(lambda: library.texts() == {"pending": MARKER})
     library.check_vectors()
+    (hit,) = library.client.ok("POST", f"{library.path}/query", {"text": "almanac", "window": 1})["results"]
+    assert (hit["scores"].keys(), hit["before"], hit["after"]) == ({"vector", "text"}, [], [])
 
 
 def item_results(tenant):

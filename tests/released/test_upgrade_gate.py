@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 
 from deployment import seal, wait_for
+from document_library import Library
 from identity_world import IdentityWorld
 from node import Node, NodeFailed, built
 from operator_commands import doctor, wagglectl
@@ -69,6 +70,20 @@ def test_new_formats_begin_with_finalization(upgraded):
     write_with_a_request_id(upgraded.tenants()[0][1], "finalized")
     upgraded.node.kill9()
     assert unreadable_by_0_3(upgraded.node) == {("log entry", 12), ("meta K", 12), ("meta C", 7), ("meta u", 9)}
+
+
+@archives("2975cec/multi-tenant")
+def test_chunks_get_their_context_after_finalization(upgraded):
+    library = Library(upgraded.tenants()[0][1], "library").create(embedding_provider="none")
+
+    def found_by_title():
+        library.put("guide", "# Feeding\n\nSyrup.", metadata={"title": "Almanac"})
+        hits = library.client.ok("POST", f"{library.path}/query", {"text": "almanac"})["results"]
+        return [hit["payload"]["chunk_context"] for hit in hits]
+
+    assert found_by_title() == []
+    upgraded.operator().ok("POST", "/cluster/upgrade/finalize")
+    assert found_by_title() == ["Almanac > Feeding"]
 
 
 @archives("8520bde/encrypted", "2975cec/encrypted")

@@ -9,15 +9,18 @@ from model_server import ModelServer
 
 
 class SwitchedModel(ModelServer):
-    """Is down once it has embedded `budget` more texts, and refuses a call with a text that `refuses` names."""
+    """Is down once it has embedded `budget` more texts, and gives `refusal` to a call with a text that `refuses` names."""
 
     def __init__(self):
         super().__init__()
         self.budget, self.refuses, self.embedded = None, lambda _: False, []
+        self.refusal = lambda _: (400, {"error": {"message": "too long"}})
 
     def answer(self, path, body):
+        if "input" not in body:
+            return super().answer(path, body)
         if any(map(self.refuses, body["input"])):
-            return 400, {"error": {"message": "too long"}}
+            return self.refusal(body["input"])
         if self.budget is not None:
             if self.budget <= 0:
                 return 503, {}
@@ -118,4 +121,5 @@ class Library:
     def check_vectors(self):
         """Of documents without headings."""
         for hit in self.points():
-            assert hit["vector"] == embedding(hit["payload"]["content"]), hit["id"]
+            text = hit["payload"].get("chunk_context", "") + " " + hit["payload"]["content"]
+            assert hit["vector"] == embedding(text), hit["id"]

@@ -42,6 +42,10 @@ void node::register_metrics() {
         [this] { return static_cast<double>(state_.resident_bytes()); });
   gauge("waggle_model_calls_waiting", "Calls that wait for their turn at an embedding or reranking provider",
         [this] { return number(embeddings_->calls_waiting()); });
+  gauge("waggle_embedding_backlog_chunks", "Chunks of documents that wait for their model, in the tenants that this node leads",
+        [this] { return number(tenancy_->embedding->waiting_chunks()); });
+  gauge("waggle_embedding_stalled_seconds", "The longest time for which one collection's backlog has been stalled",
+        [this] { return tenancy_->embedding->stalled_seconds(); });
   gauge("waggle_mcp_sessions", "Open MCP sessions", [this] { return number(mcp_.sessions.size()); });
   metrics_.family(metric_kind::counter, "vectorizer_ttl_vectors_expired_total", "Expired points that this node deleted")
       .sampled({}, [this] { return number(tenancy_->expiry->deleted()); });

@@ -145,6 +145,7 @@ enum class failure_reason : std::uint8_t {
   beyond_rate_limit,  ///< the request costs more than a whole period allows
   lists_fields,       ///< the message ends with the fields that an import's options may name
   certificate_revoked,  ///< an authenticated TLS server says so of this client's
+  provider_fault,       ///< status 500 or an unusable vector, which one of the texts may have caused
   count_
 };
 /// Empty for a reason without a sentence of its own.

@@ -67,6 +67,32 @@ TEST_CASE("a chunk has the headings that it stands under") {
   CHECK(model_inputs("---\ntitle: x\n---\n").size() == 1);
 }
 
+TEST_CASE("Markdown's underlines, inline markup and front matter follow CommonMark and Hugo") {
+  CHECK(model_inputs("# Manual\n\nFeeding\n-------\none\n\n## Harvest\ntwo") ==
+        texts{"Manual > Feeding\n\none", "Manual > Harvest\n\ntwo"});
+  CHECK(model_inputs("# *A* [b](c) `d_e` f_g \\* &amp; {#h}\none") == texts{"A b d_e f_g * &\n\none"});
+  CHECK(model_inputs("+++\n# comment\ndraft = true\n+++\nBody") == texts{"Body"});
+  CHECK(model_inputs("--- \r\n# comment\r\ntitle: x\r\n---\r\nBody") == texts{"Body"});
+}
+
+TEST_CASE("with names and tables, the chunks of any text make it up and are cut alike a second time") {
+  std::mt19937 random(9);  // NOLINT(bugprone-random-generator-seed): the test is repeatable
+  for (int round = 0; round < 1000; ++round) {
+    auto text = unfriendly_text(random) + "\n| A. B | \u8702 |\n|-|-|\n";
+    for (auto rows = random() % 30; rows > 0; --rows) text += "| No. " + std::to_string(random() % 99) + " | X. Y |\n";
+    text += unfriendly_text(random);
+    const chunk_limits limits{16 + random() % 300, 8 + random() % 100};
+    const document_names names{"\u8702 notes of a long winter.md", "Title"};
+    const auto chunks = cut_document(text, text_syntax::markdown, limits, {}, names);
+    CAPTURE(text);
+    std::string joined;
+    for (const auto& chunk : chunks) joined += chunk.content;
+    REQUIRE(joined == text);
+    REQUIRE(contents_of(cut_document(text, text_syntax::markdown, limits, contents_of(chunks), names)) ==
+            contents_of(chunks));
+  }
+}
+
 TEST_CASE("the chunks of any text make it up, fit, and are cut alike a second time") {
   std::mt19937 random(7);  // NOLINT(bugprone-random-generator-seed): the test is repeatable
   for (int round = 0; round < 3000; ++round) {

@@ -65,7 +65,8 @@ def test_a_sheet_that_is_named_alone_is_a_table(files):
     assert "--sheet is for" in files.load("a.csv", "text\nbee\n", "--sheet", "Items", code=2)
 
 
-def test_a_folder_of_records_says_what_it_leaves_out(files):
+def test_a_folder_of_records_and_documents_needs_a_choice(files):
     files.write("set/a.csv", "text\nbee\n")
     files.write("set/about.html", PAGE)
-    assert "about.html" in files.run("set") and len(files.points()) == 1
+    assert "--format csv|documents" in files.run("set", code=2) and files.facts() is None
+    assert "about.html" in files.run("set", "--format", "csv") and len(files.points()) == 1

@@ -54,7 +54,8 @@ def test_a_folder_is_kept_in_sync(files, model):
 
     notes = files.folder / "notes"
     (notes / "1.md").unlink()
-    (notes / "2.md").rename(notes / "renamed.md")
+    (notes / "moved").mkdir()
+    (notes / "2.md").rename(notes / "moved/2.md")
     (notes / "3.md").write_text("")
     (notes / "4.md").write_text((notes / "4.md").read_text().replace(paragraphs(8, 4, "notes ")[3], "An edit."))
     before = files.docs.texts()
@@ -161,7 +162,8 @@ def test_front_matter_becomes_metadata(files, model):
     matter = "title: Bees\ntags: [a, 2]\ndraft: false\nversion: 1.10\npage: 3\nnested: {a: 1}\n"
     files.load("a.md", f"---\n{matter}---\nThey dance.\n")
     fields = {"title": "Bees", "tags": ["a", 2], "draft": False, "version": "1.10", "source_page": 3}
-    assert (files.docs.get("a.md")["metadata"], model.take()) == ({"file_path": "a.md", **fields}, ["They dance."])
+    assert files.docs.get("a.md")["metadata"] == {"file_path": "a.md", **fields}
+    assert model.take() == ["a.md > Bees\n\nThey dance."]
 
 
 def test_a_refused_file_is_named_and_the_others_load(files, model):

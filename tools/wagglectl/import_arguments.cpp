@@ -142,8 +142,14 @@ CLI::App* add_import_command(CLI::App& app, import_options& options) {
   c->add_option("--connections", options.connections, "Number of concurrent requests (default 2)")
       ->check(CLI::Range(1, 64));
   c->add_option("--retries", options.retries, "Maximum retries per request (default 10)")->check(CLI::Range(0, 1000));
-  c->add_flag("--sync", options.sync, "Also remove the documents of these folders whose files are gone");
+  c->add_flag("--sync", options.sync, "Also remove the documents of these folders whose files are gone or excluded");
   c->add_flag("--follow-links", options.follow_links, "Also read links to files outside these folders");
+  c->add_option("--exclude", options.excluded,
+                "Leave out a folder's files that match this .gitignore pattern; repeatable")
+      ->type_name("PATTERN")
+      ->allow_extra_args(false);
+  c->add_flag("--no-ignore", options.no_ignore, "Also read the documents that a .gitignore names");
+  c->add_flag("--list-skipped", options.list_skipped, "Name each file that is left out");
   c->add_option("--source", options.source_name, "Name that stands for the folder's path, so that the folder can move");
   c->add_flag("--no-wait", options.no_wait, "Return when the documents are stored, before they are embedded");
   c->add_option("--sheet", options.reader.sheet, "Sheet of an xlsx file to read as a table (default: the only one)");

@@ -23,7 +23,8 @@ import_files_lib = static_library('wagglectl_import_files',
   custom_target(kwargs: core_unit, output: 'import_files.unity.cpp', input: [
     'import/decompression.cpp', 'import/export_manifest.cpp', 'import/hdf5_file.cpp', 'import/npz_file.cpp',
     'import/opened_source.cpp', 'import/overwrite_guard.cpp', 'import/parquet_rows.cpp', 'import/source_chain.cpp', 'import/source_list.cpp',
-    'import/source_stream.cpp', 'import/child_process.cpp', 'import/extractor.cpp']),
+    'import/source_stream.cpp', 'import/child_process.cpp', 'import/extractor.cpp', 'import/folder_walk.cpp',
+    'import/ignore_rules.cpp']),
   override_options: cold_code, include_directories: root_inc, dependencies: import_file_deps)
 import_files_dep = declare_dependency(link_with: import_files_lib, dependencies: import_readers_dep)
 # The graph commands. Only they need Cypher's temporal types and a line editor.
@@ -55,8 +56,7 @@ wagglectl_lib = static_library('wagglectl',
     'import/collection_checks.cpp', 'import/searched_texts.cpp', 'import_command.cpp']),
   custom_target(kwargs: core_unit, output: 'documents.unity.cpp', input: [
     'documents/document_client.cpp', 'documents/document_files.cpp', 'documents/document_import.cpp',
-    'documents/document_progress.cpp', 'documents/document_run.cpp', 'documents/front_matter.cpp',
-    'documents/reembedding_run.cpp']),
+    'documents/document_progress.cpp', 'documents/document_run.cpp', 'documents/reembedding_run.cpp']),
   custom_target(kwargs: core_unit, output: 'commands.unity.cpp', input: [
     'api.cpp', 'backup_drill.cpp', 'backup_transfer.cpp', 'private_file.cpp', 'backup_work.cpp', 'collections.cpp',
     'console.cpp', 'disk_probe.cpp', 'doctor.cpp', 'doctor_judge.cpp', 'endpoint.cpp', 'doctor_hub.cpp', 'hub_connection.cpp', 'hub_keys.cpp',
@@ -66,7 +66,7 @@ wagglectl_lib = static_library('wagglectl',
     'export_download.cpp', 'ip_lists.cpp', 'keys.cpp', 'tenant_tiers.cpp', 'tenants.cpp', 'usage_listing.cpp']),
   override_options: cold_code, cpp_args: version_arg, link_with: graph_commands_lib,
   include_directories: root_inc,
-  dependencies: [import_files_dep, apply_dep, audit_chain_dep, base_dep, boost_dep, hub_cores_dep, config_dep, net_http_dep, openssl_dep, peer_files_dep, cli11_dep, yaml_dep, threads_dep])
+  dependencies: [import_files_dep, apply_dep, audit_chain_dep, base_dep, boost_dep, hub_cores_dep, config_dep, net_http_dep, openssl_dep, peer_files_dep, cli11_dep, markdown_fields_dep, threads_dep])
 wagglectl_dep = declare_dependency(link_with: wagglectl_lib, include_directories: root_inc,
   dependencies: [import_files_dep, apply_dep, audit_chain_dep, base_dep, boost_dep, hub_cores_dep, config_dep, net_http_dep, openssl_dep, peer_files_dep, threads_dep])
 wagglectl_exe = executable('wagglectl', 'main.cpp', dependencies: wagglectl_dep, include_directories: root_inc,

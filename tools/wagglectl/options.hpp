@@ -126,6 +126,9 @@ struct import_options {
   std::uint64_t limit = 0;  ///< records of this run; 0 = all
   bool sync = false;
   bool follow_links = false;  ///< also those that lead out of a folder
+  std::vector<std::string> excluded;  ///< patterns as in .gitignore
+  bool no_ignore = false;
+  bool list_skipped = false;
   bool no_wait = false;
   std::string source_name;  ///< stands for the folder's path in its documents' `source`
 };

@@ -9,14 +9,18 @@
 #include "base/json.hpp"
 #include "base/names.hpp"
 #include "base/text_out.hpp"
-#include "tools/wagglectl/documents/front_matter.hpp"
+#include "storage/text/chunk_context.hpp"
+#include "storage/text/markdown_fields.hpp"
 #include "tools/wagglectl/import/opened_source.hpp"
 #include "tools/wagglectl/import/text_values.hpp"
 
 namespace waggle::ctl {
 namespace {
 namespace fs = std::filesystem;
-using field_list = std::vector<std::pair<std::string, std::string>>;
+
+/// Raise it when a file's text gives other metadata or chunks than before, so that `--sync` puts every file again.
+constexpr int reading_version = 2;
+constexpr std::size_t content_hash_digits = 32;
 
 /// Links are followed up to the folder, so that a file has one such path however it was named.
 fs::path resolved_folder(const fs::path& folder) {
@@ -54,7 +58,8 @@ std::string metadata_of(const field_list& fields, const reader_options& options)
   w.begin_object();
   std::set<std::string> written;
   for (const auto& [name, json] : fields) {
-    const auto key = std::ranges::find(taken, name) != taken.end() ? "source_" + name : name;
+    const auto key =
+        std::ranges::find(taken, name) != taken.end() || name == chunk_context_member ? "source_" + name : name;
     if (options.payload_wanted(name) && written.insert(key).second) w.member_raw(key, json);
   }
   w.end_object();
@@ -79,9 +84,10 @@ bool is_evidently_utf8(const source_file& file) {
 
 }  // namespace
 
-document_origins::document_origins(const import_options& options)
+document_origins::document_origins(const import_options& options, const std::vector<std::string>& ignored)
     : prefix_(options.reader.id_prefix), name_(options.source_name) {
   for (const auto& argument : options.sources) roots_.push_back(root_of(argument));
+  for (const auto& path : ignored) ignored_.emplace(resolved_file(path));
 }
 
 std::string document_origins::source_of(const std::string& path) const {
@@ -104,6 +110,8 @@ std::optional<fs::path> document_origins::path_of(const std::string& source) con
 bool document_origins::is_gone(const std::string& source) const {
   const auto path = path_of(source);
   if (!path) return false;
+  for (auto above = *path; above.has_relative_path(); above = above.parent_path())
+    if (ignored_.contains(above)) return true;
   // One that can't be looked at stays.
   std::error_code error;
   const auto type = fs::status(*path, error).type();
@@ -126,6 +134,8 @@ std::string document_id(const std::string& prefix, const std::string& name) {
   return sha256_hex(id).substr(0, hash_digits) + "~" + id.substr(from);
 }
 
+std::string content_hash(const std::string& hash) { return hash.substr(0, content_hash_digits); }
+
 result<void> document_loader::start_extractor() {
   auto started = extractor_.start();
   has_extractor_ = started.has_value();
@@ -138,7 +148,6 @@ bool document_loader::can_read(const source_file& file) const {
 }
 
 result<std::string> document_loader::hash_of(const source_file& file) const {
-  constexpr std::size_t hash_digits = 32;
   const auto input = file_source::open(file.path);
   if (!input) return input.error();
   std::string options;
@@ -154,9 +163,11 @@ result<std::string> document_loader::hash_of(const source_file& file) const {
   while (true) {
     const auto read = (*input)->read(block.data(), block.size());
     if (!read) return read.error();
-    if (*read == 0) return hash.take_hex().substr(0, hash_digits);
+    if (*read == 0) break;
     hash.add(std::string_view(block).substr(0, *read));
   }
+  return content_hash(hash.take_hex()) + "-" + std::to_string(reading_version) +
+         (extracts(file) ? "." + std::to_string(extractor_.version()) : "");
 }
 
 result<document_content> document_loader::read_text(const source_file& file) const {
@@ -181,7 +192,7 @@ std::string document_loader::metadata_patch(const source_file& file, const docum
   if (extracts(file))
     gone.emplace_back("title", "");
   else if (content.is_markdown)
-    std::ranges::move(front_matter_fields(earlier), std::back_inserter(gone));
+    std::ranges::move(markdown_fields(earlier), std::back_inserter(gone));
   for (auto& field : gone) field.second = "null";
   json_parser own_parser, gone_parser;
   const auto own = own_parser.parse(content.metadata);
@@ -210,7 +221,7 @@ result<document_content> document_loader::load(const source_file& file, const st
     auto read = read_text(file);
     if (!read) return read;
     content = std::move(*read);
-    if (content.is_markdown) std::ranges::move(front_matter_fields(content.text), std::back_inserter(fields));
+    if (content.is_markdown) std::ranges::move(markdown_fields(content.text), std::back_inserter(fields));
   }
   if (const auto id = options_.reader.id_prefix + name; id.find('#') != std::string::npos) {
     fields.emplace_back("source_id", json_string(id));

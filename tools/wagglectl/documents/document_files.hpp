@@ -2,6 +2,7 @@
 // The files of an import as documents: their ids, where they come from, and their content. One thread at a time.
 #include <filesystem>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -14,10 +15,13 @@ namespace waggle::ctl {
 /// in which `--source` can replace the folder.
 class document_origins {
  public:
-  explicit document_origins(const import_options& options);
+  /// `ignored`: the paths of files and folders that the import leaves out by a pattern.
+  document_origins(const import_options& options, const std::vector<std::string>& ignored);
 
   std::string source_of(const std::string& path) const;
-  /// Whether it is of a file at or below one of the import's arguments, and that file is not there any more.
+  /// Whether it is of a file at or below one of the import's arguments.
+  bool covers(const std::string& source) const { return path_of(source).has_value(); }
+  /// Whether it is covered, and its file is ignored or not there any more.
   bool is_gone(const std::string& source) const;
   /// Whether it names a file that this machine has.
   bool exists(const std::string& source) const;
@@ -28,10 +32,14 @@ class document_origins {
 
   const std::string prefix_, name_;
   std::vector<std::string> roots_;  ///< absolute; that of a folder ends with '/'
+  std::set<std::filesystem::path> ignored_;
 };
 
 /// Any name gives a valid id, unless it has control characters.
 std::string document_id(const std::string& prefix, const std::string& name);
+
+/// The part of a document's hash that stays when the readers change.
+std::string content_hash(const std::string& hash);
 
 struct document_content {
   std::string text;  ///< "" if it has none
@@ -48,7 +56,7 @@ class document_loader {
   result<void> start_extractor();
   /// HTML needs no extractor if `--format documents` calls it a text.
   bool can_read(const source_file& file) const;
-  /// Of its bytes, and of the options that change what becomes of them.
+  /// Of its bytes, and of the options that change what becomes of them; then the versions of its readers.
   result<std::string> hash_of(const source_file& file) const;
   /// `name`: for its `file_path`.
   result<document_content> load(const source_file& file, const std::string& name);

@@ -4,6 +4,7 @@
 #include <csignal>
 #include <filesystem>
 #include <ostream>
+#include <set>
 #include <thread>
 
 #include "tools/wagglectl/documents/document_run.hpp"
@@ -72,7 +73,8 @@ class document_import {
     const auto began = std::chrono::steady_clock::now();
     report_.dry_run = context_.global.dry_run;
     if (auto ready = prepare_extractor(); !ready) return ready.error();
-    if (auto agreed = confirm_removal(); !agreed) return agreed.error();
+    const document_origins origins(options_, ignored_);
+    if (auto agreed = confirm_removal(origins); !agreed) return agreed.error();
     if (auto ready = collection_ ? check_collection() : create_collection(); !ready) return ready.error();
     describe();
     import_ledger::setup how{
@@ -82,8 +84,9 @@ class document_import {
     if (auto opened = ledger.open(); !opened) return opened.error();
     interruption signals([&ledger] { ledger.stop({exit_code::interrupted, "Interrupted"}); });
     const bool has_ttl = collection_ && collection_->has_ttl;
-    auto done = document_run({context_.io, options_, files_, known_, loader_, node_, ledger, report_.dry_run, has_ttl})
-                    .run(report_);
+    auto done =
+        document_run({context_.io, options_, files_, known_, origins, loader_, node_, ledger, report_.dry_run, has_ttl})
+            .run(report_);
     if (auto closed = ledger.close(true); !closed) return closed.error();
     if (!done) return stopped(done.error(), signals.signal());
     report_.samples = ledger.sample_rejects();
@@ -122,6 +125,7 @@ class document_import {
       return command_failure(exit_code::usage,
                              "--sync, --source and --no-wait are for files of documents, not of records");
     several_ = listed->several;
+    ignored_ = std::move(listed->ignored);
     files_ = std::move(listed->files);
     std::ranges::move(listed->extracted, std::back_inserter(files_));
     report_.summary.layout.notes = std::move(listed->notes);
@@ -145,13 +149,36 @@ class document_import {
     return {};
   }
 
-  outcome<void> confirm_removal() {
-    if (!files_.empty()) return {};
-    const document_origins origins(options_);
-    const auto gone =
-        std::ranges::count_if(known_, [&origins](const auto& one) { return origins.is_gone(one.second.source); });
-    if (gone == 0) return command_failure(exit_code::usage, emptiness_);
-    context_.io.err << printable(emptiness_) << '\n';
+  /// Of the documents with these hashes, those whose content no file has under another name.
+  std::size_t count_lost(std::vector<std::string> hashes) const {
+    std::set<std::string> present;
+    for (const auto& file : files_)
+      if (const auto hash = loader_.hash_of(file)) present.insert(content_hash(*hash));
+    std::erase_if(hashes, [&present](const std::string& hash) { return present.contains(content_hash(hash)); });
+    return hashes.size();
+  }
+
+  /// A folder that has lost many of its files may only lack a mount.
+  outcome<void> confirm_removal(const document_origins& origins) {
+    if (!options_.sync) return {};
+    std::size_t covered = 0;
+    std::vector<std::string> hashes;
+    for (const auto& [id, known] : known_) {
+      if (origins.covers(known.source)) ++covered;
+      if (origins.is_gone(known.source)) hashes.push_back(known.hash);
+    }
+    static constexpr std::size_t unasked_max = 10, unasked_share = 4;
+    const auto is_large = [covered](std::size_t count) {
+      return count > std::max(unasked_max, covered / unasked_share);
+    };
+    const auto gone = hashes.size();
+    if (files_.empty() && gone == 0) return command_failure(exit_code::usage, emptiness_);
+    if (files_.empty())
+      context_.io.err << printable(emptiness_) << '\n';
+    else if (is_large(gone) && is_large(count_lost(std::move(hashes))))
+      context_.io.err << "The files of " << gone << " of " << covered << " documents are gone or excluded\n";
+    else
+      return {};
     return confirm(context_.io,
                    "Remove the " + std::to_string(gone) + (gone == 1 ? " document" : " documents") +
                        " that came from " + printable(options_.sources.front()),
@@ -215,6 +242,7 @@ class document_import {
   std::optional<import_ledger> ledger_;
   document_client node_;
   std::vector<source_file> files_;
+  std::vector<std::string> ignored_;
   bool several_ = true;
   std::string emptiness_;    ///< why there are no files
   std::string unreachable_;  ///< why a dry run could not ask the node

@@ -5,6 +5,7 @@
 #include <numeric>
 #include <ostream>
 #include <ranges>
+#include <span>
 
 #include "base/names.hpp"
 #include "base/text_out.hpp"
@@ -41,13 +42,12 @@ std::string with_inherited(const std::string& own, const std::string& inherited)
 
 document_run::document_run(parts with)
     : with_(with),
-      origins_(with.options),
       progress_(with.io, with.files.size(), bytes_of(with.files)),
       hashes_(with.files.size()),
       stall_(with.options.retries) {
   for (const auto& [id, known] : with_.known) {
     ids_by_source_.emplace(known.source, id);
-    ids_by_hash_.emplace(known.hash, id);
+    ids_by_hash_.emplace(content_hash(known.hash), id);
   }
 }
 
@@ -62,9 +62,14 @@ outcome<void> document_run::run(import_report& report) {
   report.resumed_at = resumed_;
   report.counts = {counts_.added + counts_.changed + counts_.unchanged - resumed_, with_.ledger.counts().rejected,
                    batches_, with_.node.retries()};
-  for (const auto& [what, times] : warnings_) {
-    const auto more = times.count > 1 ? " and " + std::to_string(times.count - 1) + " more" : "";
-    report.warnings.emplace_back(with_.files[times.first_file].path).append(more).append(": ").append(what);
+  for (const auto& [what, files] : warnings_) {
+    constexpr std::size_t named_max = 20;
+    const auto named = with_.options.list_skipped ? files.size() : std::min(files.size(), named_max);
+    auto& warning = report.warnings.emplace_back();
+    for (const auto file : std::span(files).first(named))
+      warning.append(warning.empty() ? "" : ", ").append(with_.files[file].path);
+    if (named < files.size()) warning += " and " + std::to_string(files.size() - named) + " more";
+    warning.append(": ").append(what);
     with_.io.err << "warning: " << printable(report.warnings.back()) << '\n';
   }
   return done;
@@ -75,9 +80,7 @@ void document_run::reject(std::uint32_t file, std::string reason) {
   with_.ledger.reject({1, std::move(reason), file});
 }
 
-void document_run::warn(std::uint32_t file, const std::string& what) {
-  ++warnings_.try_emplace(what, tallied_warning{file}).first->second.count;
-}
+void document_run::warn(std::uint32_t file, const std::string& what) { warnings_[what].push_back(file); }
 
 outcome<void> document_run::put_files(bool& stopped_at_limit) {
   // Small and soon, so that the model works while the other files are read.
@@ -112,10 +115,11 @@ std::optional<std::string> document_run::claim_id(std::uint32_t file, const std:
     return std::nullopt;
   }
   const auto known = with_.known.find(id);
-  if (known == with_.known.end() || known->second.source == source || known->second.hash == hash || options.overwrite)
+  if (known == with_.known.end() || known->second.source == source ||
+      content_hash(known->second.hash) == content_hash(hash) || options.overwrite)
     return id;
   const auto& other = known->second.source;
-  if (options.sync || origins_.exists(other)) {
+  if (options.sync || with_.origins.exists(other)) {
     reject(file, "its id " + in_quotes(id) + " belongs to " + (other.empty() ? "a document of no file" : other) +
                      "; keep both with --id-prefix, or replace that with --overwrite");
     return std::nullopt;
@@ -127,10 +131,10 @@ std::optional<std::string> document_run::claim_id(std::uint32_t file, const std:
 void document_run::take_file(std::uint32_t file) {
   const auto& options = with_.options;
   const auto& from = with_.files[file];
-  const auto source = origins_.source_of(from.path);
+  const auto source = with_.origins.source_of(from.path);
   if (!with_.loader.can_read(from)) return reject(file, "it needs the extractor, waggle-extract");
   const auto hash = with_.loader.hash_of(from);
-  if (hash) hashes_[file] = *hash;
+  if (hash) hashes_[file] = content_hash(*hash);
   if (!is_utf8(source + from.name)) return reject(file, "its path is not UTF-8");
   if (!hash) return reject(file, hash.error().message);
   const auto id = claim_id(file, source, *hash);
@@ -185,7 +189,7 @@ outcome<std::string> document_run::metadata_of_renamed(std::uint32_t file) {
   const auto [first, last] = ids_by_hash_.equal_range(hashes_[file]);
   for (const auto& [hash, id] : std::ranges::subrange(first, last)) {
     const auto& source = with_.known.at(id).source;
-    if (!origins_.is_gone(source)) continue;
+    if (!with_.origins.is_gone(source)) continue;
     gone.push_back(id);
     if (file_name(source) == file_name(with_.files[file].path)) moved.push_back(id);
   }
@@ -281,8 +285,9 @@ outcome<void> document_run::remove_stale() {
   for (const auto& [id, known] : with_.known) {
     const bool is_claimed = sources_by_id_.contains(id);
     const bool is_duplicate = imported.contains(known.source);
-    if (is_claimed ? !emptied_.contains(id) : !is_duplicate && !origins_.is_gone(known.source)) continue;
-    if (const auto renamed = rejected_by_hash_.find(known.hash); !is_claimed && renamed != rejected_by_hash_.end()) {
+    if (is_claimed ? !emptied_.contains(id) : !is_duplicate && !with_.origins.is_gone(known.source)) continue;
+    if (const auto renamed = rejected_by_hash_.find(content_hash(known.hash));
+        !is_claimed && renamed != rejected_by_hash_.end()) {
       warn(renamed->second, "it is rejected, so the document of its earlier name stays");
       continue;
     }

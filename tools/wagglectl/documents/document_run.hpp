@@ -20,6 +20,7 @@ class document_run {
     const import_options& options;
     const std::vector<source_file>& files;
     const known_documents& known;
+    const document_origins& origins;
     document_loader& loader;
     document_client& node;
     import_ledger& ledger;
@@ -38,10 +39,6 @@ class document_run {
     bool is_new = false;
     bool is_renewed = false;  ///< it is put only for its TTL
   };
-  struct tallied_warning {
-    std::uint32_t first_file = 0;
-    std::uint64_t count = 0;
-  };
 
   outcome<void> put_files(bool& stopped_at_limit);
   /// Adds it to the batch, unless it is unchanged, empty or rejected.
@@ -59,7 +56,6 @@ class document_run {
   void warn(std::uint32_t file, const std::string& what);
 
   const parts with_;
-  const document_origins origins_;
   document_progress progress_;
   std::multimap<std::string, std::string> ids_by_source_, ids_by_hash_;  ///< of the known documents
   std::map<std::string, std::string> sources_by_id_;                     ///< of this run's files
@@ -71,7 +67,7 @@ class document_run {
   std::size_t batch_bytes_ = 0;
   std::uint64_t taken_ = 0, resumed_ = 0, batches_ = 0;
   document_counts counts_;
-  std::map<std::string, tallied_warning> warnings_;
+  std::map<std::string, std::vector<std::uint32_t>> warnings_;  ///< each with its files
   stall_watch stall_;
 };
 

@@ -1,11 +1,11 @@
 #include "tools/wagglectl/import/extractor.hpp"
 
-#include <array>
 #include <cstdlib>
 #include <cstring>
 #include <filesystem>
 
 #include "base/text_out.hpp"
+#include "storage/text/document_formats.hpp"
 #include "tools/wagglectl/import/text_values.hpp"
 #include "tools/wagglectl/json_access.hpp"
 
@@ -37,16 +37,10 @@ result<std::unique_ptr<child_process>> start_extractor(std::vector<std::string> 
 }  // namespace
 
 std::string_view extracted_format(std::string_view path) {
-  constexpr std::array<std::pair<std::string_view, std::string_view>, 7> formats{{{".pdf", "pdf"},
-                                                                                  {".docx", "docx"},
-                                                                                  {".pptx", "pptx"},
-                                                                                  {".xlsx", "xlsx"},
-                                                                                  {".html", "html"},
-                                                                                  {".htm", "html"},
-                                                                                  {".xhtml", "html"}}};
   const auto name = lower_ascii(path);
-  for (const auto& [ending, format] : formats)
-    if (name.ends_with(ending)) return format;
+  const auto dot = name.rfind('.');
+  for (const auto& kind : extracted_kinds)
+    if (dot != std::string::npos && std::string_view(name).substr(dot + 1) == kind.ending) return kind.format;
   return {};
 }
 
@@ -56,7 +50,10 @@ result<void> extractor::start() {
   if (!started) return started.error();
   child_ = std::move(*started);
   answers_.emplace(*child_);
-  if (const auto ready = read_answer(); !ready) return failure(ec::not_implemented, ready.error().message);
+  const auto ready = read_answer();
+  if (!ready) return failure(ec::not_implemented, ready.error().message);
+  json_parser parser;
+  if (const auto said = parser.parse(*ready); !said || !(*said)["version"].get_uint64(version_)) version_ = 0;
   return {};
 }
 

@@ -1,5 +1,6 @@
 #pragma once
-// PDF, DOCX, PPTX, HTML and xlsx files are read by `waggle-extract`, in a child process. One thread at a time.
+// PDF, Office, mail, HTML and such files are read by `waggle-extract`, in a child process. One thread at a time.
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
@@ -27,12 +28,15 @@ class extractor {
   result<void> start();
   /// A failure is about this file alone.
   result<extracted_text> extract(const std::string& path);
+  /// It rises whenever a file gives another text than before. Known after `start`.
+  std::uint64_t version() const { return version_; }
 
  private:
   result<std::string> read_answer();
 
   std::unique_ptr<child_process> child_;
   std::optional<buffered_input> answers_;
+  std::uint64_t version_ = 0;
 };
 
 /// `sheet` may be "" if the workbook has only one with content.

@@ -5,11 +5,15 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <map>
 #include <set>
+#include <span>
 #include <system_error>
 #include <utility>
 
 #include "tools/wagglectl/import/extractor.hpp"
+#include "tools/wagglectl/import/folder_walk.hpp"
+#include "tools/wagglectl/import/ignore_rules.hpp"
 #include "tools/wagglectl/import/source_format.hpp"
 #include "tools/wagglectl/import/source_stream.hpp"
 #include "tools/wagglectl/import/text_values.hpp"
@@ -40,22 +44,6 @@ source_file file_at(const fs::path& path, const fs::path& root, const std::strin
   return {path.string(), name.string(), format, error ? 0 : bytes};
 }
 
-/// Without hidden files and folders. Links to folders are not followed, for they can form a cycle.
-result<std::vector<fs::path>> files_below(const fs::path& folder) {
-  std::vector<fs::path> files;
-  std::error_code error;
-  std::error_code ignored;
-  for (fs::recursive_directory_iterator at(folder, error), end; !error && at != end; at.increment(error)) {
-    if (at->path().filename().string().starts_with('.'))
-      at.disable_recursion_pending();
-    else if (at->is_regular_file(ignored))
-      files.push_back(at->path());
-  }
-  if (error) return failure(ec::io_error, "Cannot read all of " + folder.string() + ": " + error.message());
-  std::sort(files.begin(), files.end());
-  return files;
-}
-
 /// Whether a link leads the path out of `root`.
 bool leaves_folder(const fs::path& path, const fs::path& root) {
   std::error_code error;
@@ -81,9 +69,9 @@ result<std::vector<fs::path>> expand_glob(const std::string& pattern) {
   std::vector<fs::path> paths;
   for (const auto& folder : plain_glob(stars == 0 ? "." : pattern.substr(0, stars))) {
     if (!is_folder(folder)) continue;
-    const auto below = files_below(folder);
+    const auto below = walk_folder(folder, {}, false);
     if (!below) return below.error();
-    for (const auto& file : *below) {
+    for (const auto& file : below->files) {
       const std::string rest = "/" + file.lexically_relative(folder).string();
       bool matches = false;
       for (auto at = rest.find('/'); at != std::string::npos && !matches; at = rest.find('/', at + 1))
@@ -94,25 +82,47 @@ result<std::vector<fs::path>> expand_glob(const std::string& pattern) {
   return paths;
 }
 
-/// Documents, unless they are only the README and licence of a data set; else Parquet; else the only format there is.
+bool is_readme(std::string_view name) { return name.starts_with("readme") || name.starts_with("licen"); }
+
+/// Texts, unless they are only the README and licence of a data set; else Parquet; else the only format there is. The
+/// extractor's files beside records leave the choice to the user.
 result<std::optional<source_format>> folder_format(const fs::path& folder, const std::vector<fs::path>& files) {
   std::set<source_format> formats;
-  bool has_readme = false;
+  bool has_readme = false, has_extracted = false;
   for (const auto& file : files) {
     const std::string name = lower_ascii(file.filename().string());
+    const bool is_extracted = !extracted_format(name).empty() && !name.starts_with("~$");
     const auto format = format_by_ending(name);
-    const bool readme = format == source_format::documents && (name.starts_with("readme") || name.starts_with("licen"));
+    const bool readme = (is_extracted || format == source_format::documents) && is_readme(name);
     has_readme = has_readme || readme;
+    has_extracted = has_extracted || (is_extracted && !readme);
     if (format && !readme && name.find(".waggle-import-") == std::string::npos) formats.insert(*format);
   }
-  if (formats.empty() && has_readme) formats.insert(source_format::documents);
-  for (const auto preferred : {source_format::documents, source_format::parquet})
-    if (formats.contains(preferred)) return std::optional(preferred);
+  if (formats.contains(source_format::documents)) return std::optional(source_format::documents);
+  if (has_extracted || (formats.empty() && has_readme)) formats.insert(source_format::documents);
+  if (formats.contains(source_format::parquet) && !has_extracted) return std::optional(source_format::parquet);
   if (formats.size() <= 1) return formats.empty() ? std::nullopt : std::optional(*formats.begin());
   std::string names;
   for (const auto format : formats) names.append(names.empty() ? "" : "|").append(format_name(format));
   return failure(ec::validation_error,
                  folder.string() + " has files of several formats; choose with --format " + names);
+}
+
+/// A few by their names, and more by their endings, the most frequent first.
+std::string summary_of_skipped(const std::vector<std::string>& names) {
+  constexpr std::size_t named_max = 5;
+  const auto count = std::to_string(names.size()) + (names.size() == 1 ? " file" : " files") + " of other formats (";
+  if (names.size() <= named_max) return count + name_list(names) + ")";
+  std::map<std::string, std::size_t> by_ending;
+  for (const auto& name : names) ++by_ending[lower_ascii(fs::path(name).extension().string())];
+  std::vector<std::pair<std::string, std::size_t>> counts(by_ending.begin(), by_ending.end());
+  std::ranges::stable_sort(counts, std::greater(), [](const auto& one) { return one.second; });
+  std::string endings;
+  for (const auto& [ending, files] : counts)
+    endings.append(endings.empty() ? "" : ", ")
+        .append(std::to_string(files) + " ")
+        .append(ending.empty() ? "without an ending" : ending);
+  return count + endings + "; --list-skipped names them)";
 }
 
 /// An export lists the tenant's graph as a collection, whose points are not meant for another collection.
@@ -133,17 +143,24 @@ class source_lister {
     for (const auto& argument : options_.sources)
       if (auto added = add_argument(argument); !added) return added.error();
     if (options_.format == "auto") sort_out_word_vectors();
-    const std::string skipped = std::to_string(skipped_.size()) + (skipped_.size() == 1 ? " file" : " files") +
-                                " of other formats (" + name_list(skipped_) + ")";
+    const std::string skipped = summary_of_skipped(skipped_);
     const std::string links = "links out of the folder (" + name_list(links_) + "); --follow-links reads them";
     if (list_.files.empty() && list_.extracted.empty() && !links_.empty())
       return failure(ec::validation_error, "There is nothing to import in " + first + " but " + links);
     if (!links_.empty()) list_.notes.push_back("left out: " + links);
+    const auto ignored = "what .gitignore or --exclude names (" + name_list(list_.ignored) + ")" +
+                         (options_.no_ignore ? "" : "; --no-ignore reads what .gitignore names");
+    if (list_.files.empty() && list_.extracted.empty() && !list_.ignored.empty())
+      return failure(ec::validation_error, "All documents in " + first + " are among " + ignored);
+    if (!list_.ignored.empty()) list_.notes.push_back("left out: " + ignored);
     if (list_.files.empty() && list_.extracted.empty())
       return failure(ec::validation_error,
                      "There is nothing to import in " + first +
                          (skipped_.empty() ? "" : ", only " + skipped + "; name them with a glob and give --format"));
     if (!skipped_.empty()) list_.notes.push_back("left out: " + skipped + "; see --format");
+    for (const auto* names : {&skipped_, &list_.ignored})
+      for (const auto& name : std::span(*names).first(options_.list_skipped ? names->size() : 0))
+        list_.notes.push_back("left out: " + name);
     return std::move(list_);
   }
 
@@ -229,6 +246,7 @@ class source_lister {
     if (paths->empty()) return failure(ec::io_error, "No file matches " + argument);
     const fs::path root = fs::path(argument.substr(0, argument.find_first_of("*?["))).parent_path();
     skip_links_out(*paths, root);
+    skip_excluded(*paths, root);
     for (const auto& path : *paths)
       if (auto added = add_path(path, root); !added) return added;
     return {};
@@ -240,22 +258,60 @@ class source_lister {
       add_file(path, root, options_.format != "auto" || format_by_ending(path.string()).has_value());
       return {};
     }
-    auto files = files_below(path);
-    if (!files) return files.error();
-    skip_links_out(*files, root);
     auto wanted = format_by_name(options_.format);
     if (wanted == source_format::tsv || wanted == source_format::postgres) wanted = source_format::csv;
     if (!wanted && options_.sync) wanted = source_format::documents;
+    // A repository often ignores its data, so .gitignore holds for documents only.
+    const bool by_gitignore = !options_.no_ignore && (!wanted || wanted == source_format::documents);
+    auto found = walk_folder(path, options_.excluded, by_gitignore);
+    if (!found) return found.error();
+    skip_links_out(found->files, root);
     if (!wanted) {
-      const auto found = folder_format(path, *files);
-      if (!found) return found.error();
-      wanted = *found;
+      const auto format = folder_format(path, found->files);
+      if (!format) return format.error();
+      wanted = *format;
+      if (by_gitignore && !found->ignored.empty()) take_ignored_records(path, root, *found, wanted);
     }
+    for (const auto& one : found->ignored) list_.ignored.push_back(one.string());
     const bool has_documents = !wanted || wanted == source_format::documents;
-    for (const auto& file : *files)
+    for (const auto& file : found->files)
       if (!has_documents || !add_extracted(file, root))
         add_file(file, root, wanted && format_by_ending(file.string()) == wanted);
     return {};
+  }
+
+  /// Replaces `found` and `format` if the folder is one of records, once its ignored files are counted.
+  void take_ignored_records(const fs::path& folder, const fs::path& root, folder_files& found,
+                            std::optional<source_format>& format) {
+    const auto is_document = [](const fs::path& file) {
+      const auto name = lower_ascii(file.filename().string());
+      return !is_readme(name) &&
+             (format_by_ending(name) == source_format::documents || !extracted_format(name).empty());
+    };
+    if (std::ranges::any_of(found.files, is_document)) return;
+    auto all = walk_folder(folder, options_.excluded, false);
+    if (!all) return;
+    std::erase_if(all->files,
+                  [&](const fs::path& path) { return !options_.follow_links && leaves_folder(path, root); });
+    const auto of_all = folder_format(folder, all->files);
+    if (!of_all || !*of_all || *of_all == source_format::documents) return;
+    found = std::move(*all);
+    format = *of_all;
+  }
+
+  /// Of a glob, whose fixed start is `root`.
+  void skip_excluded(std::vector<fs::path>& paths, const fs::path& root) {
+    const fs::path top = "/";
+    ignore_rules rules;
+    for (const auto& pattern : options_.excluded) rules.add(top, pattern);
+    std::erase_if(paths, [&](const fs::path& path) {
+      const auto below = path.lexically_normal().lexically_relative(root.empty() ? "." : root.lexically_normal());
+      bool is_excluded = rules.ignores(top / below, is_folder(path));
+      for (auto above = below.parent_path(); !is_excluded && !above.empty(); above = above.parent_path())
+        is_excluded = rules.ignores(top / above, true);
+      if (is_excluded) list_.ignored.push_back(path.string());
+      return is_excluded;
+    });
   }
 
   /// Whoever may write to a folder must not be able to publish any file that the importing user can read.

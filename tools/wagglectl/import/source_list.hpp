@@ -25,7 +25,8 @@ struct source_list {
   bool several = false;                ///< a folder, a glob or several arguments, however many files that makes
   bool resumable = true;               ///< not a pipe
   std::optional<exported_collection> exported;
-  std::string vectors_path;  ///< of an export that has its vectors in a file of their own
+  std::string vectors_path;          ///< of an export that has its vectors in a file of their own
+  std::vector<std::string> ignored;  ///< the paths of files and folders that a pattern leaves out
   std::vector<std::string> notes;
 };
 

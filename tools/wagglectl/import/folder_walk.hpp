@@ -1,0 +1,22 @@
+#pragma once
+// The files below a folder. Any thread.
+#include <filesystem>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "base/error.hpp"
+
+namespace waggle::ctl {
+
+struct folder_files {
+  std::vector<std::filesystem::path> files;    ///< sorted
+  std::vector<std::filesystem::path> ignored;  ///< files and whole folders that a pattern leaves out
+};
+
+/// Without hidden files and folders. Links to folders are not followed, for they can form a cycle. `excluded`: patterns
+/// as in a `.gitignore` of that folder. `by_gitignore`: also those in it and below, and above it in its repository.
+result<folder_files> walk_folder(const std::filesystem::path& folder, std::span<const std::string> excluded,
+                                 bool by_gitignore);
+
+}  // namespace waggle::ctl

@@ -10,7 +10,7 @@ import pytest
 from node import REPOSITORY, build_dir
 
 sys.path.insert(0, str(REPOSITORY / "tools/bench"))
-from support import manuals, relevance
+from support import lookalike_tasks, manuals, relevance
 
 
 def test_measures():
@@ -56,6 +56,16 @@ def test_manuals_leave_out_the_index_and_entries_with_several_pages(tmp_path):
     (tmp_path / "postgresql-doc-15").mkdir()
     (tmp_path / "postgresql-doc-15/bookindex.html").touch()
     assert manuals.task(tmp_path, 0) == relevance.Task(["python3.11-doc/a.html"], ["one"], [0])
+
+
+@pytest.mark.parametrize("task", [lookalike_tasks.leases(), lookalike_tasks.tables()], ids=["leases", "tables"])
+def test_one_section_of_the_lookalikes_answers_each_question(task):
+    sections = [
+        {"file_path": f"folder/{name}", "heading": f"Top > {text.partition('\n')[0]}", "content": text}
+        for name, content in task.files.items()
+        for text in content.decode().split("\n## ")
+    ]
+    assert {sum(map(question.is_answered_by, sections)) for question in task.questions} == {1}
 
 
 @pytest.mark.full

@@ -2,7 +2,7 @@
 
 The references use nothing of the node. BENCH_ROWS (default 20,000) is the number of definitions, BENCH_QUERIES (500)
 that of the example sentences, and BENCH_MODES selects among words,vectors,hybrid,reranked.
-A second task, on manuals, is in support/manuals_quality.py; BENCH_TASKS selects among wordnet,manuals.
+The tasks on imported files are in support/; BENCH_TASKS selects among wordnet,manuals,lookalikes.
 """
 
 import contextlib
@@ -18,7 +18,7 @@ from typing import Any
 
 import numpy
 from numpy.typing import NDArray
-from support import harness, manuals_quality, pypi, relevance
+from support import harness, lookalike_quality, manuals_quality, pypi, relevance
 from support.embedder import BATCH, Embedder, running_embedder
 from support.relevance import K, Ranking, Task
 from support.report import Report
@@ -163,7 +163,7 @@ def wordnet() -> None:
 
 
 def main() -> None:
-    tasks = {"wordnet": wordnet, "manuals": manuals_quality.run}
+    tasks = {"wordnet": wordnet, "manuals": manuals_quality.run, "lookalikes": lookalike_quality.run}
     chosen = os.environ.get("BENCH_TASKS", ",".join(tasks)).split(",")
     if not set(chosen) <= tasks.keys():
         sys.exit(f"BENCH_TASKS takes some of {','.join(tasks)}")

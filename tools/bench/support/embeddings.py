@@ -61,7 +61,7 @@ def vectors(name: str, rows: int, queries: int) -> tuple[Vectors, Vectors]:
     model = MODELS[name]
     task = relevance.wordnet(sys.maxsize, queries)
     with contextlib.ExitStack() as stack:
-        embedder = functools.cache(lambda: stack.enter_context(running_embedder(model.name)))
+        embedder = functools.cache(lambda: stack.enter_context(running_embedder(model.name, precision="float32")))
         asked = cached(name, [model.query_prefix + text for text in task.queries], embedder)
         texts = [model.row_prefix + text for text in task.documents[: rows or model.default_rows]]
         return cached(name, texts, embedder), asked

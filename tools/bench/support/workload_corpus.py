@@ -39,7 +39,7 @@ def token_vectors(texts: list[str]) -> Any:
 
 def model_vectors(texts: list[str]) -> Any:
     with contextlib.ExitStack() as stack:
-        running = embedder.running_embedder(embeddings.MODELS["minilm-384"].name)
+        running = embedder.running_embedder(embeddings.MODELS["minilm-384"].name, precision="float32")
         return embeddings.cached("minilm-384", texts, functools.cache(lambda: stack.enter_context(running)))
 
 

@@ -192,10 +192,10 @@ def test_large_items_make_smaller_batches(sdk, serve):
 
 
 def test_options_become_headers(sdk, serve):
-    server = serve(response({"results": []}, headers="X-Waggle-Staleness-Ms: 12\r\n"), accept)
+    server = serve(response({"results": [], "mode": "semantic"}, headers="X-Waggle-Staleness-Ms: 12\r\n"), accept)
     sdk.connect(f"{server.url}/prefix/", api_key=KEY, write_concern="all")
     found = sdk.ok("query", {"consistency": "bounded:50", "api_key": "other"}, collection="a/b c", vector=[1])
-    assert found == {"hits": [], "staleness_ms": 12}
+    assert found == {"hits": [], "staleness_ms": 12, "mode": "semantic"}
     sdk.ok("upsert", collection="c", points=[{**POINT, "id": 2**64 - 1}])
     read, write = server.requests
     assert read.path == "/prefix/collections/a%2Fb%20c/query"

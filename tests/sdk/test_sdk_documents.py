@@ -55,7 +55,7 @@ def test_a_document_is_put_awaited_read_and_deleted(sdk, models):
     document = {"id": id, "text": text, "metadata": metadata, "source": "a b", "syntax": "plain"}
     models.held = True
     put = sdk.ok("put_document", collection="c", document=document)
-    assert put == {"id": id, "status": "pending", "changed": True, "chunks": 1, "chunks_to_embed": 1}
+    assert put == {"id": id, "status": "pending", "changed": True, "chunks": 1, "chunks_to_embed": 1, "warnings": []}
     pending = sdk.ok("get_document", collection="c", id=id, with_text=False, wait=0.05)
     assert (pending["status"], pending["searchable"]) == ("pending", False) and not pending.get("text")
     waiting = sdk.ok("backlog", collection="c", wait=30, until_chunks=1)

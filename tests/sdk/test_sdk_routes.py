@@ -22,6 +22,7 @@ CALLS = {
     "search_batch": {**C, "queries": [{"text": "wax"}]},
     "put_document": {**C, "document": DOCUMENT},
     "put_documents": {**C, "documents": [DOCUMENT]},
+    "put_file": {**C, "id": "a.md", "file": "a.md"},
     "patch_document": {**C, "id": "a", "metadata": {}},
     "reembed": {**C, "provider": "small"},
     "cypher": {"query": "RETURN 1"},
@@ -36,6 +37,7 @@ CALLS = {
 
 
 def test_no_method_calls_a_compatibility_route(sdk, serve):
+    (sdk.project.directory / "a.md").write_text("1")  # The scripted server reads every body as JSON.
     page = (REPOSITORY / "docs/reference/compatibility.md").read_text()
     routes = {route.replace("{name}", "c") for route in re.findall(r"^\| `([A-Z]+ /\S+)`", page, re.M)}
     assert {"POST /insert_vectors", "POST /collections/c/search"} <= routes

@@ -118,6 +118,7 @@ type batchRow struct {
 	Error     string
 	ErrorType string `json:"error_type"`
 	Results   []Hit
+	Mode      string
 }
 
 // batchReply has a row for each item: in Documents if those were put, and otherwise in Results.

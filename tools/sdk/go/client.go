@@ -62,7 +62,7 @@ func (c *Client) CloseIdleConnections() {
 
 // RequestOptions are the optional parts of a call to [Client.Request].
 type RequestOptions struct {
-	// Body is sent as it is if it is a []byte, and otherwise as JSON.
+	// Body is sent as it is if it is a []byte, a string or an io.Reader, and otherwise as JSON.
 	Body   any
 	Params url.Values
 	Header http.Header

@@ -24,7 +24,7 @@ type NewDocument struct {
 	Syntax string `json:"syntax,omitempty"`
 }
 
-// DocumentPut is the result of [Client.PutDocument].
+// DocumentPut is the result of [Client.PutDocument] and [Client.PutFile].
 type DocumentPut struct {
 	ID string `json:"id"`
 	// Status is "ready" or "pending".
@@ -32,11 +32,13 @@ type DocumentPut struct {
 	Changed       bool   `json:"changed"`
 	Chunks        uint64 `json:"chunks"`
 	ChunksToEmbed uint64 `json:"chunks_to_embed"`
+	// Warnings say what the node could not read of a file, such as scanned pages.
+	Warnings []string `json:"warnings"`
 }
 
 func (p DocumentPut) complete() bool { return p.Status != "" }
 
-// StoredDocument is the version that was put last. A list has no ChunksToEmbed, Metadata and Text.
+// StoredDocument is the version that was put last. A list has no ChunksToEmbed and Text, and Metadata only on request.
 type StoredDocument struct {
 	ID string `json:"id"`
 	// Status is "ready", "pending" or "failed".
@@ -69,6 +71,9 @@ type DocumentPageOptions struct {
 	Limit  int
 	Source string
 	Status string
+	// Filter selects by the metadata.
+	Filter       Filter
+	WithMetadata bool
 }
 
 // DocumentPage can be shorter than the limit; only the last has no NextCursor.
@@ -150,6 +155,12 @@ func (c *Client) PageDocuments(ctx context.Context, collection string, options D
 		if value != "" {
 			params.Set(name, value)
 		}
+	}
+	if options.WithMetadata {
+		params.Set("with_metadata", "true")
+	}
+	if err := setJSON(params, "filter", options.Filter); err != nil {
+		return DocumentPage{}, err
 	}
 	return read[DocumentPage](c.get(ctx, withParams(path+"/documents", params)))
 }

@@ -129,12 +129,8 @@ func (c *Client) Page(ctx context.Context, collection string, options PageOption
 		"limit":           {strconv.Itoa(options.Limit)},
 		"include_vectors": {strconv.FormatBool(options.IncludeVectors)},
 	}
-	if options.Filter != nil {
-		filter, err := encode(options.Filter)
-		if err != nil {
-			return Page{}, refuse("the filter cannot be sent: %v", err)
-		}
-		params.Set("filter", string(filter))
+	if err := setJSON(params, "filter", options.Filter); err != nil {
+		return Page{}, err
 	}
 	response, err := c.get(ctx, withParams(path+"/vectors", params))
 	body, err := read[pageReply](response, err)

@@ -20,21 +20,37 @@ type QueryOptions struct {
 	Sparse      *Sparse `json:"sparse,omitempty"`
 	SparseUsing string  `json:"sparse_using,omitempty"`
 	// Mode is "keyword", "semantic" or "hybrid".
-	Mode      string   `json:"mode,omitempty"`
-	Alpha     *float64 `json:"alpha,omitempty"`
-	Filter    Filter   `json:"filter,omitempty"`
-	Limit     int      `json:"limit,omitempty"`
-	Offset    int      `json:"offset,omitempty"`
+	Mode   string   `json:"mode,omitempty"`
+	Alpha  *float64 `json:"alpha,omitempty"`
+	Filter Filter   `json:"filter,omitempty"`
+	Limit  int      `json:"limit,omitempty"`
+	Offset int      `json:"offset,omitempty"`
+	// With Rerank, Threshold bounds the reranker's score.
 	Threshold *float64 `json:"threshold,omitempty"`
 	Rerank    *Rerank  `json:"rerank,omitempty"`
 	Diversity float64  `json:"diversity,omitempty"`
 	GroupBy   string   `json:"group_by,omitempty"`
 	GroupSize int      `json:"group_size,omitempty"`
+	// Window is how many chunks before and after it each hit brings, at most 5.
+	Window int `json:"window,omitempty"`
 	// WithPayload is a bool, or a []string of the keys to return.
 	WithPayload any  `json:"with_payload,omitempty"`
 	WithVector  bool `json:"with_vector,omitempty"`
 	Ef          int  `json:"ef,omitempty"`
 	Exact       bool `json:"exact,omitempty"`
+}
+
+// StageScores are a hit's scores in the stages that found or judged it.
+type StageScores struct {
+	Vector *float64 `json:"vector"`
+	Text   *float64 `json:"text"`
+	Rerank *float64 `json:"rerank"`
+}
+
+// Neighbour is a chunk beside a hit.
+type Neighbour struct {
+	ID      string  `json:"id"`
+	Payload Payload `json:"payload"`
 }
 
 // Hit is a point that a search found.
@@ -47,6 +63,11 @@ type Hit struct {
 	Distance     *float64     `json:"distance"`
 	// Group is the value of the key GroupBy.
 	Group any `json:"group,omitempty"`
+	// Scores is set if the hit was fused or reranked.
+	Scores *StageScores `json:"scores"`
+	// Before and After have up to Window chunks each, in the order of their document.
+	Before []Neighbour `json:"before"`
+	After  []Neighbour `json:"after"`
 }
 
 // SearchResult has the hits, best first.
@@ -54,19 +75,24 @@ type SearchResult struct {
 	Hits []Hit `json:"hits"`
 	// StalenessMs is how old the data can be, if a replica served the read.
 	StalenessMs *int64 `json:"staleness_ms"`
+	// Mode is how the node searched.
+	Mode string `json:"mode"`
 }
 
-type queryReply struct{ Results []Hit }
+type queryReply struct {
+	Results []Hit
+	Mode    string
+}
 
 func (r queryReply) complete() bool { return r.Results != nil }
 
-func searchResult(hits []Hit, response *Response) SearchResult {
+func searchResult(hits []Hit, mode string, response *Response) SearchResult {
 	for n := range hits {
 		if len(hits[n].Vector) == 0 {
 			hits[n].Vector = nil
 		}
 	}
-	return SearchResult{hits, response.stalenessMs()}
+	return SearchResult{hits, response.stalenessMs(), mode}
 }
 
 // Query searches by words, by meaning or by both.
@@ -80,7 +106,7 @@ func (c *Client) Query(ctx context.Context, collection string, options QueryOpti
 	if err != nil {
 		return SearchResult{}, err
 	}
-	return searchResult(body.Results, response), nil
+	return searchResult(body.Results, body.Mode, response), nil
 }
 
 // SearchBatch is like [Client.Query], for any number. If some fail, it returns [ErrBatch] and the results, which are nil for those.
@@ -100,7 +126,7 @@ func (c *Client) SearchBatch(ctx context.Context, collection string, queries []Q
 		}
 		for n, row := range body.Results {
 			if row.Status == "ok" {
-				results[start+n] = new(searchResult(row.Results, response))
+				results[start+n] = new(searchResult(row.Results, row.Mode, response))
 			} else {
 				failures = append(failures, ItemFailure{start + n, row.Code, row.Error})
 			}

@@ -77,12 +77,9 @@ func (c *Client) write(ctx context.Context, next call, options []WriteOption) (*
 
 // send makes the attempts of one call. All have the same body and request id, so the node applies a write once.
 func (c *Client) send(ctx context.Context, next call) (*Response, error) {
-	content, isBytes := next.body.([]byte)
-	if !isBytes && next.body != nil {
-		var err error
-		if content, err = encode(next.body); err != nil {
-			return nil, &Error{Kind: ErrArgument, Message: err.Error(), cause: err}
-		}
+	content, err := contentOf(next.body)
+	if err != nil {
+		return nil, err
 	}
 	endpoint := int(c.endpoints.current.Load())
 	outcomeUnknown := false

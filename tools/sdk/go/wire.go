@@ -109,6 +109,38 @@ func collectionPath(name string) (string, error) {
 	return "/collections/" + segment, err
 }
 
+// setJSON leaves out a nil object.
+func setJSON(params url.Values, name string, object map[string]any) error {
+	if object == nil {
+		return nil
+	}
+	encoded, err := encode(object)
+	if err != nil {
+		return refuse("the %s cannot be sent: %v", name, err)
+	}
+	params.Set(name, string(encoded))
+	return nil
+}
+
+// contentOf reads a reader to its end, because a retry sends the bytes again.
+func contentOf(body any) (content []byte, err error) {
+	switch typed := body.(type) {
+	case nil:
+	case []byte:
+		content = typed
+	case string: // No route takes a JSON string, and one that takes a file would store its quotes.
+		content = []byte(typed)
+	case io.Reader:
+		content, err = io.ReadAll(typed)
+	default:
+		content, err = encode(body)
+	}
+	if err != nil {
+		return nil, &Error{Kind: ErrArgument, Message: err.Error(), cause: err}
+	}
+	return content, nil
+}
+
 func withParams(path string, params url.Values) string {
 	query := strings.ReplaceAll(params.Encode(), "+", "%20")
 	switch {

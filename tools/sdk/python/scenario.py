@@ -6,6 +6,7 @@ import inspect
 import json
 import ssl
 import sys
+from pathlib import Path
 from typing import Any
 
 import numpy as np
@@ -33,6 +34,8 @@ def to_native(members: dict[str, Any]) -> dict[str, Any]:
             native[name] = NewDocument(**value)
         elif name == "documents":
             native[name] = (NewDocument(**document) for document in value)
+        elif name == "file":
+            native["content"] = Path(native.pop(name))
         elif name == "queries":
             native[name] = [to_native(query) for query in value]
         elif name == "tls":

@@ -145,8 +145,14 @@ async Task<object?> RunAsync(WaggleClient client, string? op, JsonNode arguments
     {
         var path = (string?)arguments["path"]
             ?? string.Concat(Native<string[]>(arguments["segments"]).Select(segment => $"/{WaggleClient.PathSegment(segment)}"));
-        var response = await client.RequestAsync(new((string)arguments["method"]!), path, Native<RequestOptions>(arguments), requestId, token);
+        var options = Native<RequestOptions>(arguments) with { Body = Parameter(arguments["body"]) };
+        var response = await client.RequestAsync(new((string)arguments["method"]!), path, options, requestId, token);
         return new { response.Status, Body = response.Json<JsonNode>() };
+    }
+    if (op == "put_file")
+    {
+        await using var file = File.OpenRead((string)arguments["file"]!);
+        return await client.PutFileAsync(name, (string)arguments["id"]!, file, Native<PutFileOptions>(arguments), requestId, token);
     }
     var wait = TimeSpan.FromSeconds((double?)arguments["wait"] ?? 0);
     return op switch

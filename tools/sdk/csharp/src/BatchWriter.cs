@@ -4,7 +4,8 @@ using System.Text.Json;
 namespace Waggle;
 
 /// <summary>What the node reports on one item of a batch.</summary>
-internal sealed record Row(string Status, string? Id = null, string? Code = null, string Error = "", string? ErrorType = null, Hit[]? Results = null);
+internal sealed record Row(
+    string Status, string? Id = null, string? Code = null, string Error = "", string? ErrorType = null, Hit[]? Results = null, QueryMode? Mode = null);
 
 /// <summary>A row for each item, and the collection that the request created.</summary>
 internal sealed record Report(Row[]? Results = null, Row[]? Documents = null, CreatedCollectionInfo? CreatedCollection = null)

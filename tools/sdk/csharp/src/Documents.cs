@@ -16,11 +16,25 @@ public sealed record NewDocument(PointId Id, string Text, JsonObject? Metadata =
     public TextSyntax? Syntax { get; init; }
 }
 
-public sealed record DocumentPut(string Id, DocumentStatus Status, bool Changed, long Chunks, long ChunksToEmbed);
+public sealed record PutFileOptions
+{
+    /// <summary>Replaces the stored metadata.</summary>
+    public JsonObject? Metadata { get; init; }
+    public string? Source { get; init; }
+
+    /// <summary>If false, an id that has other content throws <see cref="ConflictException"/>.</summary>
+    public bool Replace { get; init; } = true;
+}
+
+public sealed record DocumentPut(string Id, DocumentStatus Status, bool Changed, long Chunks, long ChunksToEmbed)
+{
+    /// <summary>What the node could not read of a file, such as scanned pages.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+}
 
 /// <summary>
-/// The version that was put last. It is Searchable if searches see it or an earlier one. A list has no ChunksToEmbed,
-/// Metadata and Text.
+/// The version that was put last. It is Searchable if searches see it or an earlier one. A list has no ChunksToEmbed
+/// and Text, and Metadata only on request.
 /// </summary>
 public sealed record StoredDocument(string Id, DocumentStatus Status, bool Searchable, string Hash, long Chunks)
 {
@@ -48,6 +62,10 @@ public sealed record DocumentPageOptions
     public int Limit { get; init; } = 100;
     public string? Source { get; init; }
     public DocumentStatus? Status { get; init; }
+
+    /// <summary>Selects by the metadata.</summary>
+    public JsonObject? Filter { get; init; }
+    public bool WithMetadata { get; init; }
 }
 
 /// <summary>Any page can be shorter than the limit; only the last has no NextCursor.</summary>

@@ -30,6 +30,16 @@ public sealed partial class WaggleClient
         return writer.WriteAsync(documents, cancellationToken);
     }
 
+    /// <summary>Like <see cref="PutDocumentAsync"/>, for a file that the node reads; see Warnings. The ending of the id chooses the format.</summary>
+    public async Task<DocumentPut> PutFileAsync(
+        string collection, string id, Stream content, PutFileOptions? options = null, string? requestId = null, CancellationToken cancellationToken = default)
+    {
+        var target = Wire.WithParams($"{Wire.CollectionPath(collection)}/files/{PathSegment(id)}", Wire.ParamsOf(options ?? new()));
+        var body = await Wire.ContentAsync(content, cancellationToken).ConfigureAwait(false);
+        var call = new Call(HttpMethod.Put, target, body, Wire.RequestIdOrNew(requestId)) { Headers = [new("Content-Type", "application/octet-stream")] };
+        return (await PutWhenThereIsRoomAsync(collection, call, cancellationToken).ConfigureAwait(false)).Json<DocumentPut>();
+    }
+
     /// <summary>Merges the metadata into the document's, where null removes a member. Returns the document without its text.</summary>
     public Task<StoredDocument> PatchDocumentAsync(
         string collection, PointId id, JsonObject metadata, string? requestId = null, CancellationToken cancellationToken = default)
@@ -51,8 +61,7 @@ public sealed partial class WaggleClient
     /// <summary>Reads one page of documents, without their texts.</summary>
     public Task<DocumentPage> PageDocumentsAsync(string collection, DocumentPageOptions? options = null, CancellationToken cancellationToken = default)
     {
-        // The options have the names of the parameters, and those that are null are left out.
-        var parameters = Wire.Merge(options ?? new()).Select(member => KeyValuePair.Create(member.Key, member.Value!.ToString()));
+        var parameters = Wire.ParamsOf(options ?? new());
         return ReadAsync<DocumentPage>(Call.Get(Wire.WithParams($"{Wire.CollectionPath(collection)}/documents", parameters)), cancellationToken);
     }
 

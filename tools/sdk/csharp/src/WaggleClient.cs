@@ -158,7 +158,8 @@ public sealed partial class WaggleClient : IDisposable
     public async Task<SearchResult> QueryAsync(string collection, QueryOptions options, CancellationToken cancellationToken = default)
     {
         var response = await SendAsync(Call.Post($"{Wire.CollectionPath(collection)}/query", options), cancellationToken).ConfigureAwait(false);
-        return new(response.Json<SearchReply>().Results, response.StalenessMs);
+        var reply = response.Json<SearchReply>();
+        return new(reply.Results, response.StalenessMs) { Mode = reply.Mode };
     }
 
     /// <summary>Like <see cref="QueryAsync"/>, for any number. Ends with <see cref="BatchException"/> if some failed.</summary>
@@ -177,7 +178,7 @@ public sealed partial class WaggleClient : IDisposable
                 {
                     failures.Add(new(results.Count, row.Code, row.Error));
                 }
-                results.Add(row.Status == "ok" ? new(row.Results ?? throw response.Unexpected(), response.StalenessMs) : null);
+                results.Add(row.Status == "ok" ? new(row.Results ?? throw response.Unexpected(), response.StalenessMs) { Mode = row.Mode } : null);
             }
         }
         return failures.Count == 0 ? [.. results.OfType<SearchResult>()] : throw new BatchException(failures, results.Count) { Results = results };
@@ -211,7 +212,7 @@ public sealed partial class WaggleClient : IDisposable
         (await ReadAsync<QuotaReply>(Call.Get("/hub/usage/quota"), cancellationToken).ConfigureAwait(false)).Quota;
 
     /// <summary>Calls any route. Encode the names and ids in the path with <see cref="PathSegment"/>.</summary>
-    public Task<Response> RequestAsync(
+    public async Task<Response> RequestAsync(
         HttpMethod method, string path, RequestOptions? options = null, string? requestId = null, CancellationToken cancellationToken = default)
     {
         options ??= new();
@@ -228,9 +229,9 @@ public sealed partial class WaggleClient : IDisposable
             }
         }
         var reads = method == HttpMethod.Get || method == HttpMethod.Head;
-        var body = options.Body is null ? null : options.Body as byte[] ?? Wire.Encode(options.Body);
+        var body = await Wire.ContentAsync(options.Body, cancellationToken).ConfigureAwait(false);
         var call = new Call(method, Wire.WithParams(path, options.Params), body, reads ? null : Wire.RequestIdOrNew(requestId));
-        return SendAsync(call with { Idempotent = reads || options.Idempotent, Headers = headers }, cancellationToken);
+        return await SendAsync(call with { Idempotent = reads || options.Idempotent, Headers = headers }, cancellationToken).ConfigureAwait(false);
     }
 
     internal Task<Response> SendAsync(Call call, CancellationToken cancellationToken) => _transport.SendAsync(call, Options, cancellationToken);
@@ -241,7 +242,7 @@ public sealed partial class WaggleClient : IDisposable
     private sealed record CollectionsReply(CollectionInfo[] Collections, int Total);
     private sealed record DeletedReply(long Deleted);
     private sealed record PageReply(StoredPoint[] Vectors, string? NextCursor = null);
-    private sealed record SearchReply(Hit[] Results);
+    private sealed record SearchReply(Hit[] Results, QueryMode? Mode = null);
     private sealed record UsageReply(Usage Stats);
     private sealed record QuotaReply(Quota Quota);
 }

@@ -11,7 +11,7 @@ namespace Waggle;
 /// <summary>The optional parts of a call to <see cref="WaggleClient.RequestAsync"/>.</summary>
 public sealed record RequestOptions
 {
-    /// <summary>An array of bytes is sent as it is, and anything else as JSON with snake_case properties.</summary>
+    /// <summary>Bytes, a string or a Stream are sent as they are, and anything else as JSON with snake_case properties.</summary>
     public object? Body { get; init; }
     public IReadOnlyDictionary<string, string>? Params { get; init; }
     public IReadOnlyDictionary<string, string>? Headers { get; init; }
@@ -107,6 +107,33 @@ internal static class Wire
             throw new ArgumentException(cause.Message, cause);
         }
     }
+
+    /// <summary>A stream is read to its end, because a retry sends the bytes again.</summary>
+    public static async Task<byte[]?> ContentAsync(object? body, CancellationToken cancellationToken)
+    {
+        if (body is Stream stream)
+        {
+            using var copy = new MemoryStream();
+            await stream.CopyToAsync(copy, cancellationToken).ConfigureAwait(false);
+            return copy.ToArray();
+        }
+        return body switch
+        {
+            null => null,
+            byte[] bytes => bytes,
+            ReadOnlyMemory<byte> bytes => bytes.ToArray(),
+            Memory<byte> bytes => bytes.ToArray(),
+            IEnumerable<byte> bytes => [.. bytes],
+            // No route takes a JSON string, and one that takes a file would store its quotes.
+            string text => StrictUtf8.GetBytes(text),
+            HttpContent => throw new ArgumentException("An HttpContent cannot be sent; pass its bytes or its stream", nameof(body)),
+            _ => Encode(body),
+        };
+    }
+
+    /// <summary>The properties of an object as URL parameters, without those that are null.</summary>
+    public static IEnumerable<KeyValuePair<string, string>> ParamsOf(object options) =>
+        Merge(options).Select(member => KeyValuePair.Create(member.Key, member.Value is JsonObject value ? value.ToJsonString(Json) : $"{member.Value}"));
 
     /// <summary>The members of an object, followed by some more.</summary>
     public static JsonObject Merge(object members, params (string Name, object Value)[] more)

@@ -2,31 +2,46 @@ package main
 
 import (
 	"context"
+	"os"
 	"time"
 
 	"waggle.example/waggle"
 )
 
 type documentArguments struct {
-	Collection, ID, Cursor, Source, Status, Provider string
+	Collection, ID, Cursor, Source, Status, Provider, File string
 
-	Document    waggle.NewDocument
-	Documents   []waggle.NewDocument
-	Metadata    waggle.Payload
-	Limit       int
-	Wait        float64
-	PageSize    int    `json:"page_size"`
-	WithText    *bool  `json:"with_text"`
-	UntilChunks uint64 `json:"until_chunks"`
+	Document     waggle.NewDocument
+	Documents    []waggle.NewDocument
+	Metadata     waggle.Payload
+	Filter       waggle.Filter
+	Replace      *bool
+	WithMetadata bool `json:"with_metadata"`
+	Limit        int
+	Wait         float64
+	PageSize     int    `json:"page_size"`
+	WithText     *bool  `json:"with_text"`
+	UntilChunks  uint64 `json:"until_chunks"`
+}
+
+func documentPut(put waggle.DocumentPut, err error) (any, error) {
+	put.Warnings = append([]string{}, put.Warnings...)
+	return put, err
 }
 
 func runOnDocuments(ctx context.Context, client *waggle.Client, s step, write []waggle.WriteOption) (any, error) {
 	args := parse[documentArguments](s.Args)
 	wait := time.Duration(args.Wait * float64(time.Second))
 	paging := waggle.DocumentPageOptions{Cursor: args.Cursor, Limit: args.Limit, Source: args.Source, Status: args.Status}
+	paging.Filter, paging.WithMetadata = args.Filter, args.WithMetadata
 	switch s.Op {
 	case "put_document":
-		return client.PutDocument(ctx, args.Collection, args.Document, write...)
+		return documentPut(client.PutDocument(ctx, args.Collection, args.Document, write...))
+	case "put_file":
+		file := must(os.Open(args.File))
+		defer file.Close()
+		options := waggle.FileOptions{Metadata: args.Metadata, Source: args.Source, NoReplace: args.Replace != nil && !*args.Replace}
+		return documentPut(client.PutFile(ctx, args.Collection, args.ID, file, options, write...))
 	case "put_documents":
 		return batchResult(client.PutDocuments(ctx, args.Collection, args.Documents, write...))
 	case "patch_document":

@@ -5,8 +5,8 @@ use std::{fs, io};
 
 use waggle_client::serde_json::{self, from_value};
 use waggle_client::{
-    BacklogOptions, Client, CypherOptions, DocumentOptions, DocumentPageOptions, Error, Id, Limits, NewDocument,
-    Options, PageOptions, Point, QueryOptions, Request, Result, Tls, Value, json, path_segment,
+    BacklogOptions, Client, CypherOptions, DocumentOptions, DocumentPageOptions, Error, FileOptions, Id, Limits,
+    NewDocument, Options, PageOptions, Point, QueryOptions, Request, Result, Tls, Value, json, path_segment,
 };
 
 /// Converts JSON to the type that the place of the call asks for.
@@ -77,7 +77,10 @@ fn request(args: &Value) -> Result<Request> {
     }
     let mut request = Request::new(text(&args["method"]), &path)?;
     if let Some(body) = args.get("body") {
-        request = request.json(body)?;
+        request = match body.as_str() {
+            Some(text) => request.bytes(text.into()),
+            None => request.json(body)?,
+        };
     }
     for (name, value) in args["params"].as_object().into_iter().flatten() {
         request = request.param(name, text(value));
@@ -129,6 +132,12 @@ fn run(connected: &Client, step: &Value) -> Result<Value> {
         "put_documents" => {
             let documents: Vec<NewDocument> = native!(args["documents"]);
             json!(write.put_documents(name, documents)?)
+        }
+        "put_file" => {
+            let file = fs::File::open(text(&args["file"])).expect("the file cannot be opened");
+            let (metadata, source) = (native!(args["metadata"]), native!(args["source"]));
+            let options = FileOptions { metadata, source, no_replace: args["replace"] == false };
+            json!(write.put_file(name, text(&args["id"]), file, &options)?)
         }
         "patch_document" => json!(write.patch_document(name, text(&args["id"]), &args["metadata"])?),
         "get_document" => {

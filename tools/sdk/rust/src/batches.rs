@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use ureq::http::Method;
 
 use crate::wire::{Call, encode};
-use crate::{Client, CreatedCollection, Error, Hit, Id, Response, Result, Write};
+use crate::{Client, CreatedCollection, Error, Hit, Id, Mode, Response, Result, Write};
 
 pub(crate) const MAX_BATCH_BYTES: usize = 8 << 20;
 
@@ -79,6 +79,7 @@ pub(crate) struct Row {
     pub error: String,
     pub error_type: Option<String>,
     pub results: Vec<Hit>,
+    pub mode: Option<Mode>,
 }
 
 #[derive(Deserialize)]

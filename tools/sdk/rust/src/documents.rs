@@ -72,9 +72,12 @@ pub struct DocumentPut {
     pub changed: bool,
     pub chunks: u64,
     pub chunks_to_embed: u64,
+    /// What the node could not read of a file, such as scanned pages.
+    #[serde(default)]
+    pub warnings: Vec<String>,
 }
 
-/// The version that was put last. A list has no `chunks_to_embed`, `metadata` and `text`.
+/// The version that was put last. A list has no `chunks_to_embed` and `text`, and `metadata` only on request.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct StoredDocument {
@@ -107,6 +110,9 @@ pub struct DocumentPageOptions {
     pub limit: Option<u32>,
     pub source: Option<String>,
     pub status: Option<DocumentStatus>,
+    /// Selects by the metadata.
+    pub filter: Option<Value>,
+    pub with_metadata: bool,
 }
 
 /// Any page can be shorter than the limit; only the last has no `next_cursor`.
@@ -160,6 +166,10 @@ impl Client {
         if let Some(status) = options.status {
             add_param(&mut target, "status", status.name());
         }
+        if let Some(filter) = &options.filter {
+            add_param(&mut target, "filter", &filter.to_string());
+        }
+        add_param(&mut target, "with_metadata", &options.with_metadata.to_string());
         self.send(Call::get(target))?.json()
     }
 

@@ -9,6 +9,7 @@ mod connection;
 mod cypher;
 mod documents;
 mod error;
+mod files;
 mod keys;
 mod options;
 mod pages;
@@ -37,10 +38,11 @@ pub use documents::{
     StoredDocument, Syntax,
 };
 pub use error::{Error, ErrorKind, Result};
+pub use files::FileOptions;
 pub use keys::{IssuedKey, Key, KeyOptions, KeyRateLimits, Scope};
 pub use options::{Consistency, Options, WriteConcern};
 pub use points::{Changes, Page, PageOptions, Scroll, StoredPoint};
-pub use query::{Hit, Mode, QueryOptions, Rerank, SearchResult};
+pub use query::{Hit, Mode, Neighbour, QueryOptions, Rerank, SearchResult, StageScores};
 pub use request::Request;
 pub use serde_json::{self, Value, json};
 pub use tenants::{Erasure, ErasureOptions, LimitName, Limits, Tenant, TenantOptions, TenantSummary};

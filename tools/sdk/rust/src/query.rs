@@ -58,6 +58,7 @@ pub struct QueryOptions {
     pub limit: Option<u32>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub offset: Option<u32>,
+    /// With `rerank`, it bounds the reranker's score.
     #[serde(skip_serializing_if = "Option::is_none", serialize_with = "finite")]
     pub threshold: Option<f32>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -68,6 +69,9 @@ pub struct QueryOptions {
     pub group_by: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub group_size: Option<u32>,
+    /// Each hit brings so many chunks before and after it, at most 5.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub window: Option<u32>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub with_payload: Option<Selection>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -76,6 +80,24 @@ pub struct QueryOptions {
     pub ef: Option<u32>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub exact: Option<bool>,
+}
+
+/// A hit's score in each stage that found or judged it.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct StageScores {
+    pub vector: Option<f32>,
+    pub text: Option<f32>,
+    pub rerank: Option<f32>,
+}
+
+/// A chunk beside a hit.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Neighbour {
+    pub id: String,
+    #[serde(default)]
+    pub payload: Value,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -93,6 +115,14 @@ pub struct Hit {
     /// The value of the key `group_by`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub group: Option<Value>,
+    /// Set if the hit was fused or reranked.
+    pub scores: Option<StageScores>,
+    /// Up to `window` chunks before the hit, in the order of their document.
+    #[serde(default)]
+    pub before: Vec<Neighbour>,
+    /// Up to `window` chunks after it.
+    #[serde(default)]
+    pub after: Vec<Neighbour>,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -102,6 +132,8 @@ pub struct SearchResult {
     pub hits: Vec<Hit>,
     /// How old the data can be, if a replica served the read.
     pub staleness_ms: Option<u64>,
+    /// How the node searched.
+    pub mode: Option<Mode>,
 }
 
 impl Client {
@@ -124,7 +156,8 @@ impl Client {
             let response = self.send(Call::post(&path, &Body { queries: batch })?.reporting_items())?;
             for row in report(&response, batch.len())?.results {
                 if row.status == "ok" {
-                    results.push(Some(SearchResult { hits: row.results, staleness_ms: response.staleness_ms() }));
+                    let staleness_ms = response.staleness_ms();
+                    results.push(Some(SearchResult { hits: row.results, staleness_ms, mode: row.mode }));
                 } else {
                     failures.push(ItemFailure { index: results.len(), code: row.code, message: row.error });
                     results.push(None);

@@ -28,8 +28,13 @@ impl Request {
         Ok(Self(Call { idempotent, ..Call::new(method, path) }))
     }
 
+    /// Refuses a string: no route takes one as JSON, and one that takes a file would store its quotes.
     pub fn json(self, body: &impl Serialize) -> Result<Self> {
-        Ok(self.bytes(encode(body)?))
+        let body = encode(body)?;
+        if body.starts_with(b"\"") {
+            return Err(Error::argument("a string is no JSON body; send it with Request::bytes"));
+        }
+        Ok(self.bytes(body))
     }
 
     pub fn bytes(self, body: Vec<u8>) -> Self {

@@ -1,4 +1,5 @@
 // The TypeScript SDK's scenario program: see ../../README.md.
+import { openAsBlob } from "node:fs";
 import { createInterface } from "node:readline";
 
 import { Client, Float, parseJson, pathSegment, stringifyJson, WaggleError, type ClientOptions } from "waggle-client";
@@ -24,6 +25,7 @@ const POSITIONAL: Record<string, string[]> = {
   searchBatch: ["collection", "queries"],
   putDocument: ["collection", "document"],
   putDocuments: ["collection", "documents"],
+  putFile: ["collection", "id", "file"],
   patchDocument: ["collection", "id", "metadata"],
   getDocument: ["collection", "id"],
   deleteDocument: ["collection", "id"],
@@ -89,6 +91,7 @@ async function run(client: Client, step: Step, line: string): Promise<unknown> {
   const args = renamed(step.args, camel) as Members;
   if (args.segments) args.path = (args.segments as string[]).map((segment) => `/${pathSegment(segment)}`).join("");
   if (args.wait !== undefined) args.waitMs = Number(args.wait) * 1000;
+  if (args.file) args.file = await openAsBlob(args.file as string);
   const names = POSITIONAL[op] ?? ["collection"];
   const rest = Object.fromEntries(Object.entries(args).filter(([name]) => !names.includes(name)));
   if (op === "scroll" || op === "listDocuments") {

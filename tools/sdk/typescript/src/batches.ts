@@ -2,7 +2,7 @@
 import { BatchError, ProtocolError, WaggleError } from "./errors.js";
 import type { BatchOptions, BatchResult, CreatedCollection, Id, Point } from "./models.js";
 import type { Call, RawResponse } from "./transport.js";
-import { camelCased, checkedId, encode, requestIdOrNew, type PointRow } from "./wire.js";
+import { camelCased, checkedId, encode, requestIdOrNew, type SearchRow } from "./wire.js";
 
 const BATCH_BYTES_MAX = 8 << 20;
 // The node embeds a text within the request's deadline, so a request has at most 256 KiB of them.
@@ -13,13 +13,12 @@ type Item = Id | Pick<Point, "id" | "text" | "vector">;
 /** Encoded items by their index. */
 type Batch = Map<number, string>;
 
-interface ItemRow {
+interface ItemRow extends SearchRow {
   status: string;
   id?: string;
   error: string;
   error_type?: string;
   code?: string;
-  results: PointRow[];
 }
 
 interface BatchRoute {

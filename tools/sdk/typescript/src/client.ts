@@ -1,7 +1,7 @@
 import { report, sendBatches, type Items } from "./batches.js";
 import { cypherCall, readCypherResult } from "./cypher.js";
 import type * as documents from "./document-models.js";
-import { Documents } from "./documents.js";
+import { Documents, SELECTION_OPTIONS } from "./documents.js";
 import { BatchError } from "./errors.js";
 import { stringifyJson } from "./json.js";
 import type * as models from "./models.js";
@@ -10,6 +10,7 @@ import { checkOptions, Endpoints, send, type Call, type RawResponse } from "./tr
 import * as wire from "./wire.js";
 
 const BATCH_QUERIES_MAX = 100;
+const LIST_OPTIONS = ["filter", "includeVectors"];
 
 /** A client of one node, or of several nodes of one cluster. */
 export class Client extends TenantMethods {
@@ -72,8 +73,7 @@ export class Client extends TenantMethods {
   /** Searches by words, by meaning or by both. */
   async query(collection: string, options: models.QueryOptions): Promise<models.SearchResult> {
     const response = await this.#read(`${wire.collectionPath(collection)}/query`, options);
-    const { results } = response.json() as { results: wire.PointRow[] };
-    return { hits: results.map(wire.readHit), stalenessMs: response.stalenessMs };
+    return wire.readSearch(response.json() as wire.SearchRow, response.stalenessMs);
   }
 
   /** Reads a point or a whole text. Throws NotFoundError if there is none. */
@@ -104,6 +104,7 @@ export class Client extends TenantMethods {
     collection: string,
     options: models.ListOptions & { cursor?: string | null; limit?: number } = {},
   ): Promise<models.Page> {
+    wire.refuseUnknown(options, [...LIST_OPTIONS, "cursor", "limit"]);
     const { cursor, limit = 100, filter, includeVectors = false } = options;
     // An empty cursor lets the node end a large first page early instead of refusing it.
     const params = { cursor: cursor ?? "", limit, filter, include_vectors: includeVectors };
@@ -120,9 +121,11 @@ export class Client extends TenantMethods {
     collection: string,
     options: models.ListOptions & { pageSize?: number } = {},
   ): AsyncGenerator<models.StoredPoint, void> {
+    wire.refuseUnknown(options, [...LIST_OPTIONS, "pageSize"]);
+    const { pageSize: limit, ...selection } = options;
     let cursor: string | null = "";
     while (cursor !== null) {
-      const page: models.Page = await this.page(collection, { ...options, limit: options.pageSize, cursor });
+      const page: models.Page = await this.page(collection, { ...selection, limit, cursor });
       yield* page.points;
       cursor = page.nextCursor;
     }
@@ -140,7 +143,7 @@ export class Client extends TenantMethods {
       for (const row of report(response, batch.length)[0]) {
         const ok = row.status === "ok";
         if (!ok) failures.push({ index: results.length, code: row.code ?? null, message: row.error });
-        results.push(ok ? { hits: row.results.map(wire.readHit), stalenessMs: response.stalenessMs } : null);
+        results.push(ok ? wire.readSearch(row, response.stalenessMs) : null);
       }
     }
     if (failures.length) throw new BatchError(failures, results.length, results);
@@ -163,6 +166,16 @@ export class Client extends TenantMethods {
     options: models.BatchOptions = {},
   ): Promise<models.BatchResult> {
     return this.#documents(collection).putAll(items, options);
+  }
+
+  /** Like `putDocument`, for a file that the node reads; see `warnings`. The ending of `id` chooses the format. */
+  async putFile(
+    collection: string,
+    id: string,
+    content: documents.FileContent,
+    options: documents.FileOptions = {},
+  ): Promise<documents.DocumentPut> {
+    return this.#documents(collection).putFile(id, content, options);
   }
 
   /** Merges `metadata` into the document's, where null removes a member. Returns the document without its text. */
@@ -197,10 +210,11 @@ export class Client extends TenantMethods {
     collection: string,
     options: documents.DocumentSelection & { pageSize?: number } = {},
   ): AsyncGenerator<documents.StoredDocument, void> {
-    const selection = { ...options, limit: options.pageSize };
+    wire.refuseUnknown(options, [...SELECTION_OPTIONS, "pageSize"]);
+    const { pageSize: limit, ...selection } = options;
     let cursor: string | null = "";
     while (cursor !== null) {
-      const page: documents.DocumentPage = await this.pageDocuments(collection, { ...selection, cursor });
+      const page: documents.DocumentPage = await this.pageDocuments(collection, { ...selection, limit, cursor });
       yield* page.documents;
       cursor = page.nextCursor;
     }
@@ -257,10 +271,12 @@ export class Client extends TenantMethods {
     }
     const reads = /^(GET|HEAD)$/i.test(method);
     if (reads && body !== undefined) throw new TypeError(`${method} takes no body`);
+    // No route takes a JSON string, and one that takes a file would store its quotes.
+    const isVerbatim = body === undefined || typeof body === "string";
     return this.#send({
       method: method.toUpperCase(),
       target: wire.withParams(path, params),
-      body: body === undefined || body instanceof Uint8Array ? body : stringifyJson(body),
+      body: isVerbatim ? body : ((await wire.bytesOf(body)) ?? stringifyJson(body)),
       requestId: reads ? undefined : wire.requestIdOrNew(options.requestId),
       idempotent: reads || idempotent,
       headers,

@@ -1,5 +1,5 @@
 // What the methods for documents take and return.
-import type { Payload } from "./models.js";
+import type { Filter, Payload, WriteOptions } from "./models.js";
 
 export type DocumentStatus = "ready" | "pending" | "failed";
 
@@ -14,15 +14,28 @@ export interface NewDocument {
   syntax?: "markdown" | "plain";
 }
 
+/** A file's bytes, or a Blob or stream of them. `fs.openAsBlob` and `fs.createReadStream` take a path. */
+export type FileContent = ArrayBuffer | ArrayBufferView | Blob | AsyncIterable<Uint8Array>;
+
+export interface FileOptions extends WriteOptions {
+  /** Replaces the stored metadata. */
+  metadata?: Payload;
+  source?: string;
+  /** If false, an id that has other content throws ConflictError. */
+  replace?: boolean;
+}
+
 export interface DocumentPut {
   id: string;
   status: "ready" | "pending";
   changed: boolean;
   chunks: number;
   chunksToEmbed: number;
+  /** What the node could not read of a file, such as scanned pages. */
+  warnings: string[];
 }
 
-/** The version that was put last. A list has no `chunksToEmbed`, `metadata` and `text`. */
+/** The version that was put last. A list has no `chunksToEmbed` and `text`, and `metadata` only on request. */
 export interface StoredDocument {
   id: string;
   status: DocumentStatus;
@@ -47,6 +60,9 @@ export interface DocumentOptions {
 export interface DocumentSelection {
   source?: string;
   status?: DocumentStatus;
+  /** Selects by the metadata. */
+  filter?: Filter;
+  withMetadata?: boolean;
 }
 
 export interface DocumentPage {

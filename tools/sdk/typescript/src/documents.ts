@@ -4,10 +4,11 @@ import type * as models from "./document-models.js";
 import { RateLimitError, UnavailableError, WaggleError, type ProtocolError } from "./errors.js";
 import type { BatchOptions, BatchResult, ClientOptions, Payload, WriteOptions } from "./models.js";
 import { DEFAULTS, type Call, type RawResponse } from "./transport.js";
-import { collectionPath, encode, pathSegment, read, requestIdOrNew, withParams } from "./wire.js";
+import { bytesOf, collectionPath, encode, pathSegment, read, refuseUnknown, requestIdOrNew, withParams } from "./wire.js";
 
 const BATCH_BYTES_MAX = 1 << 20;
 const POLL_MS = 10_000;
+export const SELECTION_OPTIONS = ["source", "status", "filter", "withMetadata"];
 
 interface ReembeddingStep extends models.Reembedding {
   state: string;
@@ -35,13 +36,18 @@ export class Documents {
 
   async put(document: models.NewDocument, options: WriteOptions): Promise<models.DocumentPut> {
     const requestId = requestIdOrNew(options.requestId);
-    const call = { method: "PUT", target: this.#pathOf(document.id), body: encode(document), requestId };
-    const response = await this.#putWhenThereIsRoom(call);
-    try {
-      return read<models.DocumentPut>(response, "status");
-    } catch (error) {
-      throw Object.assign(error as ProtocolError, { outcomeUnknown: true, requestId });
-    }
+    return this.#put({ method: "PUT", target: this.#pathOf(document.id), body: encode(document), requestId });
+  }
+
+  async putFile(id: string, content: models.FileContent, options: models.FileOptions): Promise<models.DocumentPut> {
+    refuseUnknown(options, ["metadata", "source", "replace", "requestId"]);
+    const { metadata, source, replace } = options;
+    const target = withParams(`${this.#path}/files/${pathSegment(id)}`, { metadata, source, replace });
+    const requestId = requestIdOrNew(options.requestId);
+    const body = await bytesOf(content);
+    // A string is refused because it could be the file's path as well as its text.
+    if (!body) throw new TypeError("content must be bytes, a Blob or a stream; fs.openAsBlob makes one of a path");
+    return this.#put({ method: "PUT", target, body, requestId, headers: { "content-type": "application/octet-stream" } });
   }
 
   putAll(documents: Items<models.NewDocument>, options: BatchOptions): Promise<BatchResult> {
@@ -67,8 +73,10 @@ export class Documents {
   async page(
     options: models.DocumentSelection & { cursor?: string | null; limit?: number },
   ): Promise<models.DocumentPage> {
-    const { cursor, limit = 100, source, status } = options;
-    const target = withParams(`${this.#path}/documents`, { cursor, limit, source, status });
+    refuseUnknown(options, [...SELECTION_OPTIONS, "cursor", "limit"]);
+    const { cursor, limit = 100, source, status, filter, withMetadata } = options;
+    const params = { cursor, limit, source, status, filter, with_metadata: withMetadata };
+    const target = withParams(`${this.#path}/documents`, params);
     const response = await this.send({ method: "GET", target });
     const page = read<{ documents: models.StoredDocument[]; nextCursor?: string | null }>(response, "documents");
     return { documents: page.documents, nextCursor: page.nextCursor ?? null };
@@ -125,6 +133,16 @@ export class Documents {
   #isWaitedFor(error: unknown): error is RateLimitError {
     if (!(error instanceof RateLimitError) || error.code !== "QUEUE_FULL") return false;
     return (error.retryAfterMs ?? 0) <= (this.options.maxRetryAfterMs ?? DEFAULTS.maxRetryAfterMs);
+  }
+
+  async #put(call: Call): Promise<models.DocumentPut> {
+    const response = await this.#putWhenThereIsRoom(call);
+    try {
+      const put = read<Omit<models.DocumentPut, "warnings">>(response, "status");
+      return { warnings: [], ...put };
+    } catch (error) {
+      throw Object.assign(error as ProtocolError, { outcomeUnknown: true, requestId: call.requestId });
+    }
   }
 
   async #putWhenThereIsRoom(call: Call): Promise<RawResponse> {

@@ -15,11 +15,20 @@ export function parseJson(text: string): unknown {
   );
 }
 
-/** Like JSON.stringify, but writes bigints and typed arrays, and refuses NaN and infinity instead of writing null. */
+/** Whether JSON.stringify would drop the value's content, as that of a Blob, a Map or a promise. */
+function isOpaque(value: unknown): value is object {
+  if (typeof value !== "object" || value === null || Array.isArray(value)) return false;
+  if (value instanceof Blob || value instanceof ArrayBuffer || value instanceof Promise) return true;
+  return Symbol.iterator in value || Symbol.asyncIterator in value || Symbol.asyncDispose in value;
+}
+
+/** Like JSON.stringify, but writes bigints and typed arrays, and refuses what that would write as `null` or `{}`. */
 export function stringifyJson(root: unknown): string {
   return JSON.stringify(root, (_, value) => {
     if (typeof value === "number" && !Number.isFinite(value)) throw new TypeError(`${value} cannot be sent as JSON`);
     if (typeof value === "bigint") return JSON.rawJSON(value.toString());
-    return ArrayBuffer.isView(value) ? Array.from(value as Float32Array) : value;
+    if (ArrayBuffer.isView(value)) return Array.from(value as Float32Array);
+    if (isOpaque(value)) throw new TypeError(`A value of type ${value.constructor.name} cannot be sent as JSON`);
+    return value;
   });
 }

@@ -43,7 +43,7 @@ export interface BatchOptions extends WriteOptions {
 }
 
 export interface RequestOptions extends WriteOptions {
-  /** Bytes, or a JSON value. */
+  /** A string, bytes, a Blob or a stream is sent as it is, and any other value as JSON. */
   body?: unknown;
   params?: Record<string, unknown>;
   headers?: Record<string, string>;
@@ -108,15 +108,37 @@ export interface StoredPoint extends PointData, Staleness {
   chunkIds: string[];
 }
 
+/** A hit's score in each stage that found or judged it. */
+export interface StageScores {
+  vector: number | null;
+  text: number | null;
+  rerank: number | null;
+}
+
+/** A chunk beside a hit. */
+export interface Neighbour {
+  id: string;
+  payload: Payload;
+}
+
 export interface Hit extends PointData {
   score: number;
   distance: number | null;
   /** The value of the key `groupBy`. */
   group?: unknown;
+  /** Set if the hit was fused or reranked. */
+  scores: StageScores | null;
+  /** Up to `window` chunks on each side, in the order of their document. */
+  before: Neighbour[];
+  after: Neighbour[];
 }
+
+export type QueryMode = "keyword" | "semantic" | "hybrid";
 
 export interface SearchResult extends Staleness {
   hits: Hit[];
+  /** How the node searched. */
+  mode: QueryMode | null;
 }
 
 export interface ListOptions {
@@ -164,16 +186,19 @@ export interface QueryOptions {
   using?: string;
   sparse?: Sparse;
   sparseUsing?: string;
-  mode?: "keyword" | "semantic" | "hybrid";
+  mode?: QueryMode;
   alpha?: number;
   filter?: Filter;
   limit?: number;
   offset?: number;
+  /** With `rerank`, it bounds the reranker's score. */
   threshold?: number;
   rerank?: boolean | Rerank;
   diversity?: number;
   groupBy?: string;
   groupSize?: number;
+  /** Each hit brings so many chunks before and after it, at most 5. */
+  window?: number;
   withPayload?: boolean | readonly string[];
   withVector?: boolean;
   ef?: number;

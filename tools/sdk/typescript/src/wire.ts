@@ -1,9 +1,10 @@
 // Converts between the client's values and the node's paths and bodies.
 import { randomUUID } from "node:crypto";
+import { buffer } from "node:stream/consumers";
 
 import { ProtocolError } from "./errors.js";
 import { stringifyJson } from "./json.js";
-import type { Hit, Id, PointData, StoredPoint, StoredSparse } from "./models.js";
+import type { Hit, Id, Neighbour, PointData, QueryMode, SearchResult, StageScores, StoredPoint, StoredSparse } from "./models.js";
 import type { RawResponse } from "./transport.js";
 
 // No collection has these names, and some are routes: DELETE /collections/cleanup deletes every empty collection.
@@ -39,6 +40,21 @@ export function withParams(path: string, params: Record<string, unknown>): strin
     .map(([name, value]) => [name, typeof value === "string" ? value : stringifyJson(value)])
     .map((pair) => pair.map(encodeURIComponent).join("="));
   return pairs.length ? `${path}${path.includes("?") ? "&" : "?"}${pairs.join("&")}` : path;
+}
+
+/** JavaScript has no compiler to notice a misspelt option, and a listing that ignored its filter would show everything. */
+export function refuseUnknown(options: object, known: readonly string[]): void {
+  const unknown = Object.keys(options).find((name) => !known.includes(name));
+  if (unknown !== undefined) throw new TypeError(`Unknown option "${unknown}"; the options are ${known.join(", ")}`);
+}
+
+/** undefined unless the value is binary. A stream is read to its end, because a retry sends the bytes again. */
+export async function bytesOf(value: unknown): Promise<Uint8Array | undefined> {
+  if (ArrayBuffer.isView(value)) return new Uint8Array(value.buffer, value.byteOffset, value.byteLength);
+  if (value instanceof ArrayBuffer) return new Uint8Array(value);
+  if (value instanceof Blob) return value.bytes();
+  const isStream = typeof value === "object" && value !== null && Symbol.asyncIterator in value;
+  return isStream ? buffer(value as AsyncIterable<Uint8Array>) : undefined;
 }
 
 export function requestIdOrNew(given: string | undefined): string {
@@ -91,6 +107,16 @@ export interface PointRow {
   score: number;
   distance?: number;
   group?: unknown;
+  scores?: Partial<StageScores>;
+  before?: NeighbourRow[];
+  after?: NeighbourRow[];
+}
+
+type NeighbourRow = Pick<PointRow, "id" | "payload">;
+
+export interface SearchRow {
+  results: PointRow[];
+  mode?: QueryMode;
 }
 
 /** A large float that the node wrote without an exponent was parsed as a bigint. */
@@ -111,7 +137,23 @@ export function readPoint(row: PointRow, stalenessMs: number | null): StoredPoin
   return { ...readData(row), sparse, version, expiresAt, chunkIds, stalenessMs };
 }
 
-export function readHit(row: PointRow): Hit {
+function readNeighbours(rows: NeighbourRow[] = []): Neighbour[] {
+  return rows.map(({ id, payload }) => ({ id, payload: payload ?? {} }));
+}
+
+function readHit(row: PointRow): Hit {
   const distance = row.distance === undefined ? null : floats(row.distance);
-  return { ...readData(row), score: floats(row.score), distance, ...("group" in row && { group: row.group }) };
+  return {
+    ...readData(row),
+    score: floats(row.score),
+    distance,
+    ...("group" in row && { group: row.group }),
+    scores: row.scores ? { vector: null, text: null, rerank: null, ...floats(row.scores) } : null,
+    before: readNeighbours(row.before),
+    after: readNeighbours(row.after),
+  };
+}
+
+export function readSearch(row: SearchRow, stalenessMs: number | null): SearchResult {
+  return { hits: row.results.map(readHit), stalenessMs, mode: row.mode ?? null };
 }

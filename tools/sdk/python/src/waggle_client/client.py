@@ -149,6 +149,7 @@ class Client(_Base):
     search_batch = _blocking(operations.search_batch)
     put_document = _blocking_with_settings(documents.put_document)
     put_documents = _blocking_with_settings(documents.put_documents)
+    put_file = _blocking_with_settings(documents.put_file)
     patch_document = _blocking(documents.patch_document)
     get_document = _blocking(documents.get_document)
     page_documents = _blocking(documents.page_documents)
@@ -188,12 +189,27 @@ class Client(_Base):
             cursor = page.next_cursor
 
     def list_documents(
-        self, collection: str, *, page_size: int = 100, source: str | None = None, status: DocumentStatus | None = None
+        self,
+        collection: str,
+        *,
+        page_size: int = 100,
+        source: str | None = None,
+        status: DocumentStatus | None = None,
+        filter: Filter | None = None,
+        with_metadata: bool = False,
     ) -> Iterator[StoredDocument]:
         """Yields all matching documents without their texts, and reads a page at a time."""
         cursor: str | None = ""
         while cursor is not None:
-            page = self.page_documents(collection, cursor=cursor, limit=page_size, source=source, status=status)
+            page = self.page_documents(
+                collection,
+                cursor=cursor,
+                limit=page_size,
+                source=source,
+                status=status,
+                filter=filter,
+                with_metadata=with_metadata,
+            )
             yield from page.documents
             cursor = page.next_cursor
 
@@ -258,6 +274,7 @@ class AsyncClient(_Base):
     search_batch = _awaitable(operations.search_batch)
     put_document = _awaitable_with_settings(documents.put_document)
     put_documents = _awaitable_with_settings(documents.put_documents)
+    put_file = _awaitable_with_settings(documents.put_file)
     patch_document = _awaitable(documents.patch_document)
     get_document = _awaitable(documents.get_document)
     page_documents = _awaitable(documents.page_documents)
@@ -300,12 +317,27 @@ class AsyncClient(_Base):
             cursor = page.next_cursor
 
     async def list_documents(
-        self, collection: str, *, page_size: int = 100, source: str | None = None, status: DocumentStatus | None = None
+        self,
+        collection: str,
+        *,
+        page_size: int = 100,
+        source: str | None = None,
+        status: DocumentStatus | None = None,
+        filter: Filter | None = None,
+        with_metadata: bool = False,
     ) -> AsyncIterator[StoredDocument]:
         """Yields all matching documents without their texts, and reads a page at a time."""
         cursor: str | None = ""
         while cursor is not None:
-            page = await self.page_documents(collection, cursor=cursor, limit=page_size, source=source, status=status)
+            page = await self.page_documents(
+                collection,
+                cursor=cursor,
+                limit=page_size,
+                source=source,
+                status=status,
+                filter=filter,
+                with_metadata=with_metadata,
+            )
             for document in page.documents:
                 yield document
             cursor = page.next_cursor

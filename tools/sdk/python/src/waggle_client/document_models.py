@@ -1,11 +1,15 @@
 """What the methods for documents take and return."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
+from io import Reader
+from os import PathLike
 from typing import Any, Literal
 
 from .models import Payload
 
 type DocumentStatus = Literal["ready", "pending", "failed"]
+#: A file's bytes, its path, or a file that is open in binary mode.
+type FileContent = bytes | bytearray | memoryview | PathLike[str] | Reader[bytes]
 
 
 @dataclass
@@ -28,11 +32,13 @@ class DocumentPut:
     changed: bool
     chunks: int
     chunks_to_embed: int
+    #: What the node could not read of a file, such as scanned pages.
+    warnings: list[str] = field(default_factory=list)
 
 
 @dataclass
 class StoredDocument:
-    """The version that was put last. A list has no `chunks_to_embed`, `metadata` and `text`."""
+    """The version that was put last. A list has no `chunks_to_embed` and `text`, and `metadata` only on request."""
 
     id: str
     status: DocumentStatus

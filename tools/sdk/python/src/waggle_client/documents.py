@@ -3,6 +3,8 @@
 import math
 from collections.abc import Iterable
 from dataclasses import dataclass, fields
+from os import PathLike
+from pathlib import Path
 from typing import Any
 
 from .document_models import (
@@ -10,12 +12,13 @@ from .document_models import (
     DocumentPage,
     DocumentPut,
     DocumentStatus,
+    FileContent,
     NewDocument,
     Reembedding,
     StoredDocument,
 )
 from .errors import ProtocolError, RateLimitError, UnavailableError, WaggleError
-from .models import BatchResult, Payload
+from .models import BatchResult, Filter, Payload
 from .operations import BATCH_SIZE, Plan, send_batches, with_params
 from .retry import Settings
 from .wire import Call, Response, collection_path, encode, path_segment, request_id_or_new, without_none
@@ -102,17 +105,53 @@ def _put_when_there_is_room(settings: Settings, collection: str, call: Call) -> 
         raise
 
 
-def put_document(
-    settings: Settings, collection: str, document: NewDocument, *, request_id: str | None = None
-) -> Plan[DocumentPut]:
-    """Returns when the text is durable, which can be before it is embedded. Waits while the backlog is full."""
-    call = Call("PUT", _document_path(collection, document.id), encode(document), request_id_or_new(request_id))
+def _put(settings: Settings, collection: str, call: Call) -> Plan[DocumentPut]:
     response = yield from _put_when_there_is_room(settings, collection, call)
     try:
         return _read(DocumentPut, response)
     except ProtocolError as error:
         error.outcome_unknown, error.request_id = True, call.request_id
         raise
+
+
+def _bytes_of(content: FileContent) -> bytes:
+    if isinstance(content, PathLike):
+        return Path(content).read_bytes()
+    data = content.read() if hasattr(content, "read") else content
+    # A string is refused because it could be the file's path as well as its text.
+    if not isinstance(data, bytes | bytearray | memoryview):
+        raise ValueError("content must be bytes, a pathlib.Path, or a file that is open in binary mode")
+    return bytes(data)
+
+
+def put_document(
+    settings: Settings, collection: str, document: NewDocument, *, request_id: str | None = None
+) -> Plan[DocumentPut]:
+    """Returns when the text is durable, which can be before it is embedded. Waits while the backlog is full."""
+    call = Call("PUT", _document_path(collection, document.id), encode(document), request_id_or_new(request_id))
+    return _put(settings, collection, call)
+
+
+def put_file(
+    settings: Settings,
+    collection: str,
+    id: str,
+    content: FileContent,
+    *,
+    metadata: Payload | None = None,
+    source: str | None = None,
+    replace: bool = True,
+    request_id: str | None = None,
+) -> Plan[DocumentPut]:
+    """Like `put_document`, for a file that the node reads; see `warnings`. The ending of `id` chooses the format.
+
+    Without `replace`, raises ConflictError if the id has other content.
+    """
+    params = {"metadata": metadata, "source": source, "replace": replace}
+    target = with_params(f"{collection_path(collection)}/files/{path_segment(id)}", params)
+    headers = {"content-type": "application/octet-stream"}
+    call = Call("PUT", target, _bytes_of(content), request_id_or_new(request_id), headers=headers)
+    return _put(settings, collection, call)
 
 
 def put_documents(
@@ -153,9 +192,12 @@ def page_documents(
     limit: int = 100,
     source: str | None = None,
     status: DocumentStatus | None = None,
+    filter: Filter | None = None,
+    with_metadata: bool = False,
 ) -> Plan[DocumentPage]:
-    """Reads one page of documents, without their texts."""
-    params = {"cursor": cursor, "limit": limit, "source": source, "status": status}
+    """Reads one page of documents, without their texts. `filter` selects by their metadata."""
+    selection = {"source": source, "status": status, "filter": filter}
+    params = {"cursor": cursor, "limit": limit, **selection, "with_metadata": with_metadata}
     response = yield Call("GET", with_params(f"{collection_path(collection)}/documents", params))
     page = _read(DocumentPage, response)
     return DocumentPage([_read(StoredDocument, response, row) for row in page.documents], page.next_cursor)

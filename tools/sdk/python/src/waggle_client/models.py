@@ -16,6 +16,7 @@ type Payload = Mapping[str, Any]
 type Filter = Mapping[str, Any]
 type Metric = Literal["cosine", "euclidean", "dot", "manhattan"]
 type Datatype = Literal["float32", "float16", "uint8"]
+type QueryMode = Literal["keyword", "semantic", "hybrid"]
 
 
 @dataclass(eq=False)
@@ -68,6 +69,23 @@ class StoredPoint:
     staleness_ms: int | None
 
 
+@dataclass
+class StageScores:
+    """A hit's score in each stage that found or judged it."""
+
+    vector: float | None = None
+    text: float | None = None
+    rerank: float | None = None
+
+
+@dataclass
+class Neighbour:
+    """A chunk beside a hit."""
+
+    id: str
+    payload: dict[str, Any]
+
+
 @dataclass(eq=False)
 class Hit:
     id: str
@@ -78,6 +96,11 @@ class Hit:
     distance: float | None
     #: The value of the key `group_by`.
     group: Any = None
+    #: Set if the hit was fused or reranked.
+    scores: StageScores | None = None
+    #: Up to `window` chunks on each side, in the order of their document.
+    before: list[Neighbour] = field(default_factory=list)
+    after: list[Neighbour] = field(default_factory=list)
 
 
 @dataclass
@@ -86,6 +109,8 @@ class SearchResult:
 
     hits: list[Hit]
     staleness_ms: int | None
+    #: How the node searched.
+    mode: QueryMode | None = None
 
 
 @dataclass
@@ -286,16 +311,19 @@ class QueryOptions(TypedDict, total=False):
     using: str
     sparse: Sparse
     sparse_using: str
-    mode: Literal["keyword", "semantic", "hybrid"]
+    mode: QueryMode
     alpha: float
     filter: Filter
     limit: int
     offset: int
+    #: With `rerank`, it bounds the reranker's score.
     threshold: float
     rerank: bool | Rerank
     diversity: float
     group_by: str
     group_size: int
+    #: Each hit brings so many chunks before and after it, at most 5.
+    window: int
     with_payload: bool | Sequence[str]
     with_vector: bool
     ef: int

@@ -23,7 +23,7 @@ from .models import (
     StoredPoint,
     Usage,
 )
-from .wire import Call, Response, collection_path, encode, read_hit, read_point, request_id_or_new, without_none
+from .wire import Call, Response, collection_path, encode, read_point, read_search, request_id_or_new, without_none
 
 type Plan[T] = Generator[Call, Response, T]
 
@@ -198,7 +198,7 @@ def upsert_points(
 def query(collection: str, **options: Unpack[QueryOptions]) -> Plan[SearchResult]:
     """Searches by words, by meaning or by both."""
     response = yield Call("POST", f"{collection_path(collection)}/query", encode(without_none(options)))
-    return SearchResult([read_hit(row) for row in response.json()["results"]], response.staleness_ms)
+    return read_search(response.json(), response.staleness_ms)
 
 
 def search_batch(collection: str, queries: Sequence[QueryOptions]) -> Plan[list[SearchResult]]:
@@ -213,7 +213,7 @@ def search_batch(collection: str, queries: Sequence[QueryOptions]) -> Plan[list[
         response = yield from _post_items(path, encode({"queries": batch}), None)
         for row in _report(response, len(batch))[0]:
             if row["status"] == "ok":
-                results.append(SearchResult([read_hit(hit) for hit in row["results"]], response.staleness_ms))
+                results.append(read_search(row, response.staleness_ms))
             else:
                 failures.append(ItemFailure(len(results), row["code"], row["error"]))
                 results.append(None)
@@ -278,6 +278,17 @@ def quota() -> Plan[Quota]:
     return cast(Quota, response.json()["quota"])
 
 
+def _content(body: object) -> bytes | None:
+    match body:
+        case None:
+            return None
+        case bytes() | bytearray() | memoryview():
+            return bytes(body)
+        case str():  # No route takes a JSON string, and one that takes a file would store its quotes.
+            return body.encode()
+    return encode(body)
+
+
 def request(
     method: str,
     path: str,
@@ -288,14 +299,14 @@ def request(
     idempotent: bool = False,
     request_id: str | None = None,
 ) -> Plan[Response]:
-    """Calls any route. `body` is bytes or a JSON value. Encode names and ids in `path` with `path_segment`.
+    """Calls any route. Encode names and ids in `path` with `path_segment`.
 
+    A `body` of bytes or a string is sent as it is, and any other as JSON.
     Not every route honours request ids, so only GET, HEAD and `idempotent` calls are retried after an unknown outcome.
     """
     if not path.startswith("/") or "#" in path or {".", ".."} & set(path.partition("?")[0].split("/")):
         raise ValueError("path must start with '/', and its names and ids must be encoded with path_segment")
     reads = method.upper() in ("GET", "HEAD")
-    content = body if body is None or isinstance(body, bytes) else encode(body)
     request_id = None if reads else request_id_or_new(request_id)
     target = with_params(path, params or {})
-    return (yield Call(method.upper(), target, content, request_id, reads or idempotent, headers or {}))
+    return (yield Call(method.upper(), target, _content(body), request_id, reads or idempotent, headers or {}))

@@ -3,7 +3,7 @@
 import json
 import re
 import uuid
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 from urllib.parse import quote
@@ -13,7 +13,7 @@ from numpy.typing import NDArray
 
 from .document_models import NewDocument
 from .errors import ProtocolError
-from .models import Hit, Point, Sparse, StoredPoint, StoredVector
+from .models import Hit, Neighbour, Point, SearchResult, Sparse, StageScores, StoredPoint, StoredVector
 
 # No collection has these names, and some are routes: DELETE /collections/cleanup deletes every empty collection.
 _RESERVED_NAMES = {"", ".", "..", "aliases", "cleanup", "empty"}
@@ -126,8 +126,12 @@ def read_point(row: Mapping[str, Any], staleness_ms: int | None) -> StoredPoint:
     )
 
 
-def read_hit(row: Mapping[str, Any]) -> Hit:
-    payload = row.get("payload") or {}
+def _neighbours(rows: Iterable[Mapping[str, Any]]) -> list[Neighbour]:
+    return [Neighbour(row["id"], row.get("payload") or {}) for row in rows]
+
+
+def _read_hit(row: Mapping[str, Any]) -> Hit:
+    payload, scores = row.get("payload") or {}, row.get("scores")
     return Hit(
         row["id"],
         float(row["score"]),
@@ -136,4 +140,11 @@ def read_hit(row: Mapping[str, Any]) -> Hit:
         _named_vectors(row),
         row.get("distance"),
         row.get("group"),
+        StageScores(scores.get("vector"), scores.get("text"), scores.get("rerank")) if scores else None,
+        _neighbours(row.get("before", ())),
+        _neighbours(row.get("after", ())),
     )
+
+
+def read_search(body: Mapping[str, Any], staleness_ms: int | None) -> SearchResult:
+    return SearchResult([_read_hit(row) for row in body["results"]], staleness_ms, body.get("mode"))

@@ -1,0 +1,53 @@
+package waggle
+
+import (
+	"context"
+	"io"
+	"net/http"
+	"net/url"
+)
+
+// FileOptions are the options of [Client.PutFile].
+type FileOptions struct {
+	// Metadata replaces the stored metadata, unless it is nil.
+	Metadata Payload
+	Source   string
+	// NoReplace makes the call fail with [ErrConflict] if the id has other content.
+	NoReplace bool
+}
+
+// PutFile is like [Client.PutDocument], for a file that the node reads; see Warnings. The ending of id chooses the format.
+func (c *Client) PutFile(ctx context.Context, collection, id string, content io.Reader, file FileOptions, options ...WriteOption) (DocumentPut, error) {
+	target, err := fileTarget(collection, id, file)
+	if err != nil {
+		return DocumentPut{}, err
+	}
+	next := call{method: http.MethodPut, target: target, header: http.Header{"Content-Type": {"application/octet-stream"}}}
+	if next.requestID, err = requestIDOf(options); err != nil {
+		return DocumentPut{}, err
+	}
+	// The call is sent again after a wait for the backlog, when the reader would be empty.
+	if next.body, err = contentOf(content); err != nil {
+		return DocumentPut{}, err
+	}
+	return read[DocumentPut](c.putWhenThereIsRoom(ctx, collection, next))
+}
+
+func fileTarget(collection, id string, file FileOptions) (string, error) {
+	path, err := collectionPath(collection)
+	if err != nil {
+		return "", err
+	}
+	params := url.Values{}
+	if err := setJSON(params, "metadata", file.Metadata); err != nil {
+		return "", err
+	}
+	if file.Source != "" {
+		params.Set("source", file.Source)
+	}
+	if file.NoReplace {
+		params.Set("replace", "false")
+	}
+	segment, err := PathSegment(id)
+	return withParams(path+"/files/"+segment, params), err
+}

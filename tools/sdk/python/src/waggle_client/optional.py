@@ -1,4 +1,4 @@
-"""The check for pyarrow, which only the extra `parquet` installs. Modules that use it are imported after this check."""
+"""Errors that say how to install a library that only an extra brings."""
 
 import shlex
 import sys
@@ -6,8 +6,13 @@ import sys
 _PYARROW_MIN = 21
 
 
+def missing_framework(package: str, cause: ImportError) -> ImportError:
+    command = f"{shlex.quote(sys.executable)} -m pip install {package}"
+    return ImportError(f"This retriever needs {package} ({cause}); install it with: {command}")
+
+
 def require_pyarrow() -> None:
-    """Raises ImportError with the command that installs it."""
+    """Raises ImportError with the command that installs it. Modules that use pyarrow are imported after this check."""
     # NumPy is named because pyarrow does not declare which version it needs.
     remedy = f"install it with: {shlex.quote(sys.executable)} -m pip install --upgrade pyarrow numpy"
     try:

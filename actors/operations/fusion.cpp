@@ -81,6 +81,12 @@ bool sum_precedes(const fused_sum& a, const fused_sum& b) {
   return a.counts != b.counts ? a.counts : a.place < b.place;
 }
 
+/// Ranks tie whenever two lists swap two ids, which is common at the top. The first list then decides.
+bool ranks_precede(const fused_sum& a, const fused_sum& b) {
+  const auto left = static_cast<float>(a.score), right = static_cast<float>(b.score);
+  return left != right ? left > right : std::pair(a.list, a.rank) < std::pair(b.list, b.rank);
+}
+
 }  // namespace
 
 std::vector<fused_id> fuse(std::span<const ranked_ids> lists, const fusion_rule& rule, std::size_t limit) {
@@ -112,7 +118,8 @@ std::vector<fused_id> fuse(std::span<const ranked_ids> lists, const fusion_rule&
     }
   }
   const auto end = sums.begin() + static_cast<std::ptrdiff_t>(std::min(limit, sums.size()));
-  std::partial_sort(sums.begin(), end, sums.end(), sum_precedes);
+  std::partial_sort(sums.begin(), end, sums.end(),
+                    rule.method == fusion_method::rrf && !qdrant ? ranks_precede : sum_precedes);
   return {sums.begin(), end};
 }
 

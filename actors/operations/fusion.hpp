@@ -39,7 +39,8 @@ struct fused_id {
   std::size_t last_list = 0, last_rank = 0;  ///< its place in the last list that has it
 };
 
-/// The best `limit` ids, best first. Scores that are equal as floats are ordered by id.
+/// The best `limit` ids, best first. Scores that are equal as floats are ordered by id, or under native reciprocal
+/// ranks by the first list.
 std::vector<fused_id> fuse(std::span<const ranked_ids> lists, const fusion_rule& rule, std::size_t limit);
 
 }  // namespace waggle::ops

@@ -19,7 +19,7 @@ def test_measures():
 
 
 def test_fusion_prefers_what_both_sides_found():
-    assert relevance.fused([5, 1, 3], [2, 4, 3]) == [3, 2, 5, 1, 4]
+    assert relevance.fused([5, 1, 3], [2, 4, 3]) == [3, 5, 2, 1, 4]
 
 
 def test_a_definition_does_not_hold_its_examples():

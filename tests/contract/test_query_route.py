@@ -84,7 +84,7 @@ def fused(client, depth, **more):
     for route, body in (("docs/search", {"vector": NEAR}), ("docs/search/text", {"query": "honey"})):
         for rank, key in enumerate(ids(query(client, route, limit=depth, **body, **more)), 1):
             scores[key] = scores.get(key, 0) + 1 / (60 + rank)
-    return sorted(scores, key=lambda key: (-round(scores[key], 10), key))[:depth]
+    return sorted(scores, key=lambda key: -round(scores[key], 10))[:depth]
 
 
 def candidates(client, mode, count):

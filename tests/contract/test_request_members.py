@@ -92,7 +92,7 @@ def test_a_filter_under_another_name_is_refused(single, name, member):
     ("filter", "POST /batch_search", {"queries": [{"vector": [1, 0]}], "filter": OF_ANN}),
     ("collection", "POST /intelligent_search", {"query": "honey"}),
     ("offset", "POST /intelligent_search", {"offset": 1, "query": "honey", "collections": []}),
-    ("cross_encoder_reranking", "POST /semantic_search", {"query": "honey", "cross_encoder_reranking": True}),
+    ("cross_encoder_reranking", "POST /semantic_search", {"query": "honey", "cross_encoder_reranking": "yes"}),
     ("k", "POST @/search", {"vector": [1, 0], "limit": 1, "k": 2}),
     ("limit", "GET @/vectors?limit=1&limit=2", None),
     ("on_disk", "PUT @", {"on_disk": "true"}),

@@ -160,7 +160,7 @@ def test_bad_requests_name_their_field(client):
         ("batch_search", {"collection": "notes", "queries": ["honey", {}]}, "queries"),
         ("batch_search", {"collection": "notes", "queries": ["honey"] * 101}, "queries"),
         ("batch_search", {"collection": "notes", "queries": [text], "filter": {"kind": "x"}}, "filter"),
-        ("semantic_search", {**one, "cross_encoder_reranking": True}, "cross_encoder_reranking"),
+        ("semantic_search", {**one, "cross_encoder_reranking": "yes"}, "cross_encoder_reranking"),
         ("contextual_search", {**one, "context_filters": ["x"]}, "context_filters"),
         ("multi_collection_search", {"query": "honey", "collections": [1]}, "collections"),
         ("intelligent_search", {"query": "honey", "mmr_lambda": -1}, "mmr_lambda"),

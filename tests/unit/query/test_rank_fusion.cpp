@@ -119,11 +119,16 @@ TEST_CASE("fusion does not depend on anything but the lists") {
                                      return out;
                                    });
     const auto dense = *list, sparse = *list;
+    auto both = dense;
+    both.insert(both.end(), sparse.begin(), sparse.end());
+    const auto first_place = [&both](const hit& one) { return std::ranges::find(both, one.key, &hit::key); };
     for (const auto algorithm : {fusion_method::rrf, fusion_method::min_max}) {
       const auto fused = fuse_hybrid(algorithm, 0.7, dense, sparse, 1000);
       for (std::size_t i = 1; i < fused.size(); ++i) {
         const auto &before = fused[i - 1], &after = fused[i];
-        RC_ASSERT(before.score > after.score || (before.score == after.score && before.key < after.key));
+        const bool wins_tie =
+            algorithm == fusion_method::rrf ? first_place(before) < first_place(after) : before.key < after.key;
+        RC_ASSERT(before.score > after.score || (before.score == after.score && wins_tie));
       }
       for (const auto& lists : {dense, sparse})
         for (const auto& item : lists)

@@ -68,9 +68,9 @@ def measures(rankings: Sequence[Ranking], answers: Sequence[int]) -> tuple[float
 
 
 def fused(*rankings: Ranking) -> Ranking:
-    """Reciprocal rank fusion with the constant 60 (Cormack, Clarke and Büttcher 2009). Ties go by position."""
+    """Reciprocal rank fusion with the constant 60 (Cormack, Clarke and Büttcher 2009). The first list breaks ties."""
     scores: dict[int, float] = collections.defaultdict(float)
     for ranking in rankings:
         for rank, document in enumerate(ranking, 1):
             scores[document] += 1 / (60 + rank)
-    return sorted(scores, key=lambda document: (-scores[document], document))
+    return sorted(scores, key=lambda document: -scores[document])

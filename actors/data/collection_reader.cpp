@@ -12,6 +12,7 @@
 #include "storage/apply/records.hpp"
 #include "storage/apply/snapshot_task.hpp"
 #include "storage/apply/staged_chunks.hpp"
+#include "storage/kv/held_snapshots.hpp"
 #include "storage/kv/lost_vector_marks.hpp"
 #include "storage/kv/value_sharing.hpp"
 #include "storage/payload/payload.hpp"
@@ -270,13 +271,25 @@ result<std::optional<point_record>> collection_reader::get(const std::string& id
   return bytes ? unless_ended(id, *bytes) : explained(bytes.error());
 }
 
+/// The present, or the moment before the staged write that the collection of `key` is in the middle of.
+static held_snapshots::snapshot whole_snapshot(const kv_store& kv, const tenant_id& owner, std::string_view key) {
+  for (const auto& holds = *kv.held();;) {
+    const auto version = holds.version();
+    if (auto held = holds.find(key)) return held;
+    if (auto now = kv.snapshot(owner); holds.version() == version) return now;
+  }
+}
+
 result<void> collection_reader::get_each(std::span<const std::string> ids, const point_taker& take, bool needs_vectors) const {
   const std::size_t at_once = line_ ? collection_store::keys_at_once : 1;
+  // One moment for all, or a write between two of them would show in part.
+  const auto moment = ids.size() > 1 && !line_ ? whole_snapshot(*kv_, record_->owner, key_of(ids.front())) : nullptr;
+  const collection_store from(*kv_, moment.get(), *record_, line_);
   std::vector<std::string> keys;
   for (; !ids.empty(); ids = ids.subspan(keys.size())) {
     keys.clear();
     for (const auto& id : ids.first(std::min(at_once, ids.size()))) keys.push_back(key_of(id));
-    const auto values = store().marking_lost(!needs_vectors).get(keys);
+    const auto values = from.marking_lost(!needs_vectors).get(keys);
     if (!values) return explained(values.error());
     for (std::size_t i = 0; i < keys.size(); ++i) {
       auto found = unless_ended(ids[i], (*values)[i]);

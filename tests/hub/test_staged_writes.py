@@ -69,7 +69,7 @@ def test_no_read_sees_a_part(start_world, kind):
             seen = marks(client)
             assert len(set(seen)) == 1
             assert counted(client, seen[0]) in (0, COUNT)
-            some = client.ok("POST", f"/qdrant{DOCS}/points", {"ids": [0, COUNT // 2, COUNT - 1]})["result"]
+            some = client.ok("POST", f"/qdrant{DOCS}/points", {"ids": list(range(COUNT))})["result"]
             assert len({point["payload"]["mark"] for point in some}) == 1
         writing.result()
     assert set(marks(client)) == {6}

@@ -4,6 +4,7 @@
 #include <cctype>
 #include <limits>
 
+#include "actors/operations/chunk_windows.hpp"
 #include "actors/operations/searches.hpp"
 #include "base/time_slice.hpp"
 #include "net/graphql_front/root_fields.hpp"
@@ -20,7 +21,7 @@ constexpr auto search_names = std::to_array<input_name>({
 constexpr auto query_names = std::to_array<input_name>({
     {"text"}, {"vector"}, {"namedVector", "vector"}, {"using"}, {"sparse"}, {"sparseUsing", "sparse_using"}, {"mode"},
     {"alpha"}, {"filter"}, {"limit"}, {"offset"}, {"threshold"}, {"rerank"}, {"diversity"}, {"groupBy", "group_by"},
-    {"groupSize", "group_size"}, {"payloadFields", "with_payload"}, {"ef"}, {"exact"}});
+    {"groupSize", "group_size"}, {"window"}, {"payloadFields", "with_payload"}, {"ef"}, {"exact"}});
 // clang-format on
 
 bool has_input(const graphql::input& arguments, std::string_view name) {
@@ -66,13 +67,37 @@ result<ops::search_request> read_query_input(const field_run& run) {
   return request;
 }
 
-result<graphql::output> hits_value(const field_run& run, const ops::search_result& found, const ops::selection& show) {
+graphql::output scores_value(const ops::stage_scores& scores) {
+  graphql::output value;
+  if (scores.vector) value.set("vector", *scores.vector);
+  if (scores.text) value.set("text", *scores.text);
+  if (scores.rerank) value.set("rerank", *scores.rerank);
+  return value;
+}
+
+graphql::output neighbours_value(const std::vector<const found_row*>& chunks, const ops::selection& show) {
+  graphql::output::list items;
+  for (const auto* chunk : chunks)
+    items.emplace_back()
+        .set("id", chunk->row.id)
+        .set("payload", payload_value(ops::select_payload(chunk->row.payload, show.payload)));
+  return graphql::output(std::move(items));
+}
+
+result<graphql::output> hits_value(const field_run& run, const ops::search_result& found,
+                                   const ops::search_request& request) {
+  const auto& show = request.show;
+  const auto window = [&](const found_row& hit, ops::window_side side) {
+    return window_of(found, hit, request.window, side);
+  };
   constexpr std::size_t hit_bytes = 512;
   const bool with_payload = selects(run.field, "payload");
   std::size_t bytes = 0;
   found.each_point([&](const ops::scored_point& hit, const ops::point_group* group) {
     bytes += hit_bytes + (with_payload ? hit.row.payload.size() : 0) + (group != nullptr ? group->id.size() : 0);
     if (show.vector) bytes += sizeof(float) * hit.row.vector.size() + hit.row.vectors.named_bytes();
+    for (const auto side : {ops::window_side::before, ops::window_side::after})
+      for (const auto* chunk : window(hit, side)) bytes += hit_bytes + chunk->row.payload.size();
   });
   if (const auto room = run.reserve(bytes); !room) return room.error();
   graphql::output::list items;
@@ -82,6 +107,11 @@ result<graphql::output> hits_value(const field_run& run, const ops::search_resul
     if (group != nullptr) value.set("group", graphql::output::json{group->id});
     if (found.distances) value.set("distance", std::min(hit.distance, std::numeric_limits<float>::max()));
     if (with_payload) value.set("payload", payload_value(ops::select_payload(hit.row.payload, show.payload)));
+    if (hit.stages.any()) value.set("scores", scores_value(hit.stages));
+    if (request.window != 0) {
+      value.set("before", neighbours_value(window(hit, ops::window_side::before), show));
+      value.set("after", neighbours_value(window(hit, ops::window_side::after), show));
+    }
     if (!show.vector) return;
     value.set("vector", std::vector<float>(hit.row.vector.begin(), hit.row.vector.end()));
     value.set("namedVectors", named_vectors_value(hit.row.vectors, found.config().vectors));
@@ -95,7 +125,7 @@ field_reply run_search_field(field_run run, result<ops::search_request> request,
   graphql::output value;
   // The rows are copied in the job that found them, which the tenant is charged for.
   const ops::encoder<ops::search_result> keep = [&](const ops::search_result& found) -> result<std::string> {
-    auto hits = hits_value(run, found, request->show);
+    auto hits = hits_value(run, found, *request);
     if (!hits) return hits.error();
     value = graphql::output();
     if (with_mode) {

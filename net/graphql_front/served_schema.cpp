@@ -104,12 +104,16 @@ input QueryInput {
   "From 0 to 1" diversity: Float
   "A payload path" groupBy: String
   groupSize: Int
+  "Chunks to bring on each side of a hit" window: Int
   "Payload paths to return; all if left out" payloadFields: [String!]
   ef: Int
   exact: Boolean
 }
 "Vectors are read only if they are selected"
-type QueryHit { id: String! score: Float! "Its value of groupBy" group: JSON payload: JSON vector: [Float!] namedVectors: JSON distance: Float }
+type QueryHit { id: String! score: Float! "Its value of groupBy" group: JSON payload: JSON vector: [Float!] namedVectors: JSON distance: Float
+  scores: StageScores before: [Neighbour!] after: [Neighbour!] }
+type StageScores { vector: Float text: Float rerank: Float }
+type Neighbour { id: String! payload: JSON }
 type QueryResult { results: [QueryHit!]! mode: QueryMode! }
 input CreateCollectionInput {
   name: String!

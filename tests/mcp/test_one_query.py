@@ -9,7 +9,8 @@ from graphql_client import data, refusal
 from mcp_client import CORE_PATH, Mcp
 from model_server import relevance
 
-QUERY = "query($in: QueryInput!) { query(input: $in) { mode results { id score group payload } } }"
+QUERY = """query($in: QueryInput!) { query(input: $in) {
+    mode results { id score scores { vector text rerank } group payload } } }"""
 TEXT = "honey buzz"
 RECENT = {"must": [{"key": "year", "range": {"gte": 2001}}]}
 POINTS = [
@@ -40,7 +41,11 @@ def over_each(client, **request):
     given.update(
         collection="docs", mode=request.get("mode", "").upper() or None, rerank={} if "rerank" in request else None
     )
-    hits = [{"group": None, **hit} for hit in rest["results"]]
+    unscored = dict.fromkeys(("vector", "text", "rerank"))
+    hits = [
+        {"group": None, **hit, "scores": unscored | hit["scores"] if "scores" in hit else None}
+        for hit in rest["results"]
+    ]
     assert data(client, QUERY, {"in": given})["query"] == {"mode": rest["mode"].upper(), "results": hits}
     return rest
 
@@ -55,6 +60,16 @@ def test_hybrid_search_reranking_and_grouping(client):
     found = over_each(client, **request, rerank=True)
     assert [(hit["group"], hit["id"]) for hit in found["results"]] == expected and found["mode"] == "hybrid"
     assert [(hit["group"], hit["id"]) for hit in over_each(client, **request)["results"]] != expected
+
+
+def test_graphql_brings_the_neighbours_that_rest_does(client):
+    client.ok("PUT", "/collections/docs/documents/long", {"text": "# A\n\nOne.\n\n# B\n\nDrone.\n\n# C\n\nThree."})
+    client.ok("GET", "/collections/docs/documents/long?wait_ms=20000")
+    (rest,) = client.ok("POST", "/collections/docs/query", {"text": "drone", "mode": "keyword", "window": 1})["results"]
+    query = """{ query(input: {collection: "docs", text: "drone", mode: KEYWORD, window: 1}) {
+        results { id score payload before { id payload } after { id payload } } } }"""
+    assert data(client, query)["query"]["results"] == [rest]
+    assert [chunk["id"] for chunk in rest["before"] + rest["after"]] == ["long#0", "long#2"]
 
 
 def test_each_option_reaches_the_plan(client):

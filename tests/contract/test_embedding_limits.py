@@ -75,7 +75,7 @@ def test_rejected_input_is_the_callers_error(running, client, server, status, bo
     assert (answer.status, answer.code) == (400, "VALIDATION_ERROR")
     assert "Retry-After" not in answer.headers
     assert answer.json()["details"]["provider"] == "small"
-    assert len(server.calls) == 1
+    assert server.inputs() == [["private words"], ["test"]]  # no retry, and one probe
     deadline = time.monotonic() + 10
     while not any(event.get("why") == logged for event in running[0].log_events()):
         assert time.monotonic() < deadline, "the provider's reason is not logged"
@@ -101,7 +101,10 @@ def test_only_the_refused_batch_is_repeated_after_the_wait(client, server):
     assert client.ok("GET", "/collections/docs/vectors/t32")["vector"] == embedding("word32")
 
 
-def test_a_wait_beyond_the_deadline_is_passed_on(client, server):
+def test_a_wait_beyond_the_deadline_is_passed_on(make_node, server, tmp_path):
+    """On a node of its own, whose calls are then held back."""
+    client = make_node(configure(tmp_path, server)).start().client()
+    client.ok("POST", "/collections", {"name": "docs", "dimension": DIMENSION, "embedding_provider": "small"})
     server.script.append((429, {}, {"Retry-After": "120"}))
     answer = insert(client, ["bees"])
     assert (answer.status, answer.headers["Retry-After"], len(server.calls)) == (503, "120", 1)

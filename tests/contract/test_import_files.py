@@ -47,7 +47,7 @@ def test_other_formats_are_named(importer):
     sheet = io.BytesIO()
     with zipfile.ZipFile(sheet, "w") as archive:
         archive.writestr("content.xml", "<document-content/>")
-    assert "save a spreadsheet as CSV" in importer.refusal("r.ods", sheet.getvalue())
+    assert "save a spreadsheet as CSV" in importer.refusal("r.numbers", sheet.getvalue())
     assert "for delimited text" in importer.refusal("r.jsonl", LINES[0], "--delimiter", ";", code=2)
 
 

@@ -330,7 +330,7 @@ def export(tenant):
         library.client.ok("DELETE", library.url("pending"))
     path = migrate(tenant, "export", format="jsonl")["export_path"]
     if is_pending:
-        library.put("pending", MARKER)
+        library.put("pending", MARKER, metadata={"title": "Almanac"})
     target = Tenant(tenant.deployment, tenant.features)
     as_target = {"node": tenant.deployment.nodes[0], "token": target.key["key"]}
     ctl_ok("import", path, "--collection", "docs", "--create", **as_target)

@@ -9,7 +9,7 @@ from model_server import ModelServer
 
 
 class SwitchedModel(ModelServer):
-    """Is down once it has embedded `budget` more texts, and gives `refusal` to a call with a text that `refuses` names."""
+    """Is down once it has embedded `budget` more texts, and answers `refusal` for a text that `refuses` names."""
 
     def __init__(self):
         super().__init__()

@@ -76,7 +76,7 @@ DIRECTIONS = {
     "net/graph": [*API, "graph_query", "storage/graph", "actors/cypher", "net/bolt", "net/rest"],
     "net/console": ["base", "net/http", "net/rest"],
     # It recounts in a stopped node's store, and asks HiveHub as the node does.
-    "tools/wagglectl": ["base", "config", "graph_query", "cluster/control", "storage/audit", "net/http", "net/hub", "net/peers", "storage/apply", "storage/graph", "storage/kv", "storage/seal"],
+    "tools/wagglectl": ["base", "config", "graph_query", "cluster/control", "storage/audit", "net/http", "net/hub", "net/peers", "storage/apply", "storage/graph", "storage/kv", "storage/seal", "storage/text"],
     "tools/mock-hub": ["base"],  # a double has only the base in common with what it tests
     "tools/waggled": [*SUBPROJECTS, "cluster/control", "storage/*", "actors/*", "net/*", "tools/wagglectl"],
 }

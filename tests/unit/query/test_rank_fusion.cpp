@@ -39,8 +39,12 @@ hits fuse_hybrid(fusion_method method, double alpha, const hits& dense, const hi
 
 TEST_CASE("the dialect orders ties") {
   const std::vector<hits> lists{hits{{"9", 1}}, hits{{"10", 1}}};
-  CHECK(fuse_hits(lists, {.dialect = query_dialect::native}, 1)[0].key == "10");
-  CHECK(fuse_hits(lists, {.dialect = query_dialect::qdrant}, 1)[0].key == "9");
+  const std::vector<hits> swapped{lists[1], lists[0]};
+  CHECK(fuse_hits(lists, {.method = fusion_method::min_max}, 1)[0].key == "10");
+  CHECK(fuse_hits(swapped, {.dialect = query_dialect::qdrant}, 1)[0].key == "9");
+  // Native reciprocal ranks follow the first list.
+  CHECK(fuse_hits(lists, {}, 1)[0].key == "9");
+  CHECK(fuse_hits(swapped, {}, 1)[0].key == "10");
 }
 
 TEST_CASE("dbsf gives equal scores half of their list's weight") {

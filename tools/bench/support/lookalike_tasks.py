@@ -80,7 +80,8 @@ SECTIONS = {"Environment": "which environment variables does {} read?", "Example
 
 def tool_pages(manual: Path) -> FileTask:
     """The first sixteen pages on a program in PostgreSQL's manual that have both sections."""
-    files, questions = {}, []
+    files: dict[str, bytes] = {}
+    questions = []
     for page in sorted(manual.glob("app-*.html")):
         html = page.read_text(encoding="utf-8")
         title = re.search("<title>(.*?)</title>", html)

@@ -110,6 +110,8 @@ answer put_file(file_context& c) {
   const uploaded_file file{c.scope.path_value(1), std::string(http.parameter("source").value_or("")), http.body,
                            http.parameter("metadata").value_or("")};
   if (const auto valid = check_document_id(file.id); !valid) co_return valid.error();
+  if (http.header("Content-Type").value_or("").starts_with("multipart/form-data"))
+    co_return failure::validation("body", "must be the file itself, not a form; with curl, send it by -T FILE");
   if (file.source.size() > document_source_bytes_max || !is_utf8(file.source))
     co_return failure::validation("source", "must have at most 4096 bytes of UTF-8");
   if (const auto reader = co_await c.db.open(c.scope, collection, false); !reader) co_return reader.error();

@@ -62,7 +62,9 @@ constexpr auto known_formats = [] {
 /// An upload takes no other member of the front matter: the file's author could overwrite its list of readers.
 std::string markdown_title(std::string_view text) {
   json_parser parser;
-  for (const auto& [name, json] : markdown_fields(text)) {
+  const auto fields = markdown_fields(text);
+  if (!fields) return {};
+  for (const auto& [name, json] : *fields) {
     if (name != "title") continue;
     const auto value = parser.parse(json);
     return value && value->is_string() ? std::string(value->as_string()) : "";

@@ -30,10 +30,14 @@ bool is_json_literal(const std::string& text) {
 
 bool write_scalar(json_writer& w, const YAML::Node& value) {
   if (!value.IsScalar()) return false;
-  if (value.Tag() == "?" && is_json_literal(value.Scalar()))
-    w.raw(value.Scalar());
+  const auto& text = value.Scalar();
+  const bool is_plain = value.Tag() == "?";
+  if (is_plain && (text == "True" || text == "TRUE" || text == "False" || text == "FALSE"))
+    w.value(text.front() == 'T');
+  else if (is_plain && is_json_literal(text))
+    w.raw(text);
   else
-    w.value(value.Scalar());
+    w.value(text);
   return true;
 }
 
@@ -67,7 +71,13 @@ std::string json_of(const Value& value, const List* list) {
   return json;
 }
 
-field_list fields_of(const front_matter& matter) {
+/// The parsers' messages may quote the text, so only their line is kept.
+failure invalid_front_matter(std::string_view language, std::size_t line) {
+  return failure(ec::parse_error, "its front matter is not valid " + std::string(language) + " at line " +
+                                      std::to_string(line) + "; correct it, for example by quoting the value");
+}
+
+result<field_list> fields_of(const front_matter& matter) {
   field_list fields;
   std::size_t bytes = 0;
   const auto add = [&](std::string_view name, std::string json) {
@@ -83,23 +93,25 @@ field_list fields_of(const front_matter& matter) {
         if (member.first.IsScalar() && bytes <= field_bytes_max)
           add(member.first.Scalar(), json_of(member.second, member.second.IsSequence() ? &member.second : nullptr));
     }
-  } catch (const std::runtime_error&) {  // the errors of both parsers
-    fields.clear();
+  } catch (const toml::parse_error& error) {
+    return invalid_front_matter("TOML", std::size_t{error.source().begin.line} + 1);
+  } catch (const YAML::Exception& error) {
+    return invalid_front_matter("YAML", static_cast<std::size_t>(std::max(error.mark.line, 0)) + 2);
   }
   return fields;
 }
 
 }  // namespace
 
-field_list markdown_fields(std::string_view document) {
+result<field_list> markdown_fields(std::string_view document) {
   const auto matter = front_matter_of(document);
   auto fields = fields_of(matter);
-  if (std::ranges::any_of(fields, [](const auto& field) { return field.first == "title"; })) return fields;
+  if (!fields || std::ranges::any_of(*fields, [](const auto& field) { return field.first == "title"; })) return fields;
   constexpr std::size_t title_bytes_max = 1024;
   const auto opening = trim_space(document.substr(matter.end, title_bytes_max));
   if (!opening.starts_with("# ")) return fields;
   if (const auto first = sections_of(opening, text_syntax::markdown).front(); !first.headings.empty())
-    json_writer(fields.emplace_back("title", "").second).value(heading_text(first.headings.front()));
+    json_writer(fields->emplace_back("title", "").second).value(heading_text(first.headings.front()));
   return fields;
 }
 

@@ -69,6 +69,13 @@ def test_a_glob_takes_exclusions_too(files):
     assert files.ids() == ["src/a.md"]
 
 
+@pytest.mark.parametrize("source", ["docs", "./docs/", "docs/**/*.md"])
+def test_an_exclusion_may_start_at_the_working_directory_and_is_named_if_idle(files, source):
+    files.fill("docs/a.md", "docs/drafts/b.md")
+    said = files.run(source, "--exclude", "docs/drafts/", "--exclude", "drafts,b")
+    assert files.ids() == ["docs/a.md"] and "no file matches --exclude 'drafts,b'\n" in said
+
+
 def test_ignored_records_are_imported(files):
     files.write("data/.gitignore", "*.csv\n")
     files.write("data/README.md", "Bees.")
@@ -120,6 +127,42 @@ def test_a_document_of_an_earlier_reader_is_put_again_and_keeps_its_readers(file
         ("f/a.md", "About f/a.md.\n", ["bob"]),
         ("f/c.md", "About f/b.md.\n", ["bob"]),
     ]
+
+
+@pytest.mark.parametrize("renamings", ["3>4 2>3 1>2", "2>1", "1>t 2>1 t>2"])
+@pytest.mark.parametrize("first_run", [["--sync"], [], ["--limit", "2", "--resume"]], ids=["sync", "plain", "cut"])
+def test_readers_follow_the_content_onto_names_that_are_taken(files, renamings, first_run):
+    docs = Library(files.client, files.collection)
+    files.fill("f/1.md", "f/2.md", "f/3.md")
+    files.run("f")
+    for id_ in files.ids():
+        files.client.ok("PATCH", docs.url(id_), {"metadata": {"readers": [id_]}})
+    for old, new in (renaming.split(">") for renaming in renamings.split()):
+        (files.folder / f"f/{old}.md").rename(files.folder / f"f/{new}.md")
+    files.run("f", *first_run)
+    files.run("f", "--sync")
+    assert files.ids() == sorted(f"f/{file.name}" for file in (files.folder / "f").iterdir())
+    for one in map(docs.get, files.ids()):
+        assert one["text"] == (files.folder / one["id"]).read_text() == f"About {one['metadata']['readers'][0]}.\n"
+
+
+def test_invalid_front_matter_is_rejected_and_the_earlier_version_stays(files):
+    files.write("f/a.md", "---\nsecret: True\nopen: FALSE\nword: 'True'\n---\nOld.\n")
+    files.run("f", "--sync")
+    files.write("f/a.md", "---\nsecret: true\ntitle: Plan: phase 2\n---\nNew.\n")
+    files.write("f/b.md", "+++\nsecret = true\ntitle = Plan\n+++\nNew.\n")
+    said = files.run("f", "--sync", code=1)
+    assert "not valid YAML at line 3" in said and "not valid TOML at line 3" in said
+    assert files.ids() == ["f/a.md"]
+    metadata = Library(files.client, files.collection).get("f/a.md")["metadata"]
+    assert metadata == {"file_path": "f/a.md", "secret": True, "open": False, "word": "True"}
+
+
+def test_a_form_is_not_taken_for_the_file(files):
+    files.load("a.md", "Wax.")
+    form = {"Content-Type": "multipart/form-data; boundary=b"}
+    refused = files.client.put(f"/collections/{files.collection}/files/b.md", b"--b\r\n\r\nWax.", headers=form)
+    assert refused.status == 400 and "-T" in refused.json()["error"]
 
 
 MARKDOWN = {

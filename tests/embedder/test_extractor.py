@@ -46,6 +46,10 @@ HTML = {
         "## Café\n\nOne two 2^31",
     ),
     "navigation": ("<div class=navheader>Prev</div><p>Text<footer>Imprint</footer></body></html>More", "Text\n\nMore"),
+    "accordion": (
+        "<button>Menu</button><button>Free?</button><p>Yes.<div><button class=accordion>Returns</button></div><p>No.",
+        "Free?\n\nYes.\n\nReturns\n\nNo.",
+    ),
     "lists": ("<ol start=3><li><p>a<ul><li>b</ul><li>c</ol><p>d", "3. a\n  - b\n4. c\n\nd"),
     "table": ("<table><tr><th>a<th>b<tr><td><p>c<p>d<td>e|f</table>", "| a | b |\n|-|-|\n| c d | e\\|f |"),
     "layout": ("<table><tr><td>a<td><h1>b</h1>c</table>", "a\n\n# b\n\nc"),

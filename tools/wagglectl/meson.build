@@ -56,7 +56,8 @@ wagglectl_lib = static_library('wagglectl',
     'import/collection_checks.cpp', 'import/searched_texts.cpp', 'import_command.cpp']),
   custom_target(kwargs: core_unit, output: 'documents.unity.cpp', input: [
     'documents/document_client.cpp', 'documents/document_files.cpp', 'documents/document_import.cpp',
-    'documents/document_progress.cpp', 'documents/document_run.cpp', 'documents/reembedding_run.cpp']),
+    'documents/document_progress.cpp', 'documents/document_run.cpp', 'documents/reembedding_run.cpp',
+    'documents/renames.cpp']),
   custom_target(kwargs: core_unit, output: 'commands.unity.cpp', input: [
     'api.cpp', 'backup_drill.cpp', 'backup_transfer.cpp', 'private_file.cpp', 'backup_work.cpp', 'collections.cpp',
     'console.cpp', 'disk_probe.cpp', 'doctor.cpp', 'doctor_judge.cpp', 'endpoint.cpp', 'doctor_hub.cpp', 'hub_connection.cpp', 'hub_keys.cpp',

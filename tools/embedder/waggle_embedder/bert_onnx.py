@@ -51,7 +51,7 @@ class _Graph:
         """Each is taken once, so that the model is not in memory twice."""
         if name not in self._weights:
             raise ModelError(f"its model.safetensors has no tensor {name}")
-        return self._weights.pop(name).astype(np.float32, copy=False)
+        return np.asarray(self._weights.pop(name), dtype=np.float32)
 
     def constant(self, value: Any, dtype: type[np.generic] | None = None) -> str:
         name = f"constant{len(self.model.graph.initializer)}"

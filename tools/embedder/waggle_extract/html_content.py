@@ -29,7 +29,10 @@ def _is_navigation(element: Element) -> bool:
         return True
     if tag == "footer" or element.get("role") in ("banner", "contentinfo"):
         return next(element.iterancestors("article", "section", "main", "blockquote", "figure"), None) is None
-    if tag == "button":  # Those of an accordion are its headings.
+    if tag == "button":  # Those of an accordion are its headings, or its questions.
+        is_question = "".join(element.itertext()).strip().endswith(("?", "？"))
+        if is_question or "accordion" in element.get("class", ""):
+            return False
         return next(element.iterancestors(*HEADINGS, "dt"), None) is None
     return bool(tag == "a" and element.text == "¶")
 

@@ -191,8 +191,8 @@ std::string document_loader::metadata_patch(const source_file& file, const docum
   field_list gone;
   if (extracts(file))
     gone.emplace_back("title", "");
-  else if (content.is_markdown)
-    std::ranges::move(markdown_fields(earlier), std::back_inserter(gone));
+  else if (auto stated = markdown_fields(content.is_markdown ? earlier : ""))
+    gone = std::move(*stated);
   for (auto& field : gone) field.second = "null";
   json_parser own_parser, gone_parser;
   const auto own = own_parser.parse(content.metadata);
@@ -221,7 +221,10 @@ result<document_content> document_loader::load(const source_file& file, const st
     auto read = read_text(file);
     if (!read) return read;
     content = std::move(*read);
-    if (content.is_markdown) std::ranges::move(markdown_fields(content.text), std::back_inserter(fields));
+    // Without its front matter, a document could escape a filter on its readers.
+    auto stated = markdown_fields(content.is_markdown ? std::string_view(content.text) : "");
+    if (!stated) return stated.error();
+    std::ranges::move(*stated, std::back_inserter(fields));
   }
   if (const auto id = options_.reader.id_prefix + name; id.find('#') != std::string::npos) {
     fields.emplace_back("source_id", json_string(id));

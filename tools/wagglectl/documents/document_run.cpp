@@ -1,14 +1,13 @@
 #include "tools/wagglectl/documents/document_run.hpp"
 
 #include <algorithm>
-#include <filesystem>
 #include <numeric>
 #include <ostream>
-#include <ranges>
 #include <span>
 
 #include "base/names.hpp"
 #include "base/text_out.hpp"
+#include "tools/wagglectl/documents/renames.hpp"
 #include "tools/wagglectl/import/text_values.hpp"
 
 namespace waggle::ctl {
@@ -41,14 +40,8 @@ std::string with_inherited(const std::string& own, const std::string& inherited)
 }  // namespace
 
 document_run::document_run(parts with)
-    : with_(with),
-      progress_(with.io, with.files.size(), bytes_of(with.files)),
-      hashes_(with.files.size()),
-      stall_(with.options.retries) {
-  for (const auto& [id, known] : with_.known) {
-    ids_by_source_.emplace(known.source, id);
-    ids_by_hash_.emplace(content_hash(known.hash), id);
-  }
+    : with_(with), progress_(with.io, with.files.size(), bytes_of(with.files)), stall_(with.options.retries) {
+  for (const auto& [id, known] : with_.known) ids_by_source_.emplace(known.source, id);
 }
 
 outcome<void> document_run::run(import_report& report) {
@@ -76,7 +69,7 @@ outcome<void> document_run::run(import_report& report) {
 }
 
 void document_run::reject(std::uint32_t file, std::string reason) {
-  if (!hashes_[file].empty()) rejected_by_hash_.emplace(hashes_[file], file);
+  if (hashes_[file]) rejected_by_hash_.emplace(content_hash(*hashes_[file]), file);
   with_.ledger.reject({1, std::move(reason), file});
 }
 
@@ -87,8 +80,10 @@ outcome<void> document_run::put_files(bool& stopped_at_limit) {
   constexpr std::size_t batch_bytes_max = 256U << 10;
   constexpr std::chrono::seconds batch_time_max(1);
   const auto& options = with_.options;
+  const auto order = survey_files();
+  if (!order) return order.error();
   auto batch_began = std::chrono::steady_clock::now();
-  for (std::uint32_t file = 0; file < with_.files.size(); ++file) {
+  for (const auto file : *order) {
     stopped_at_limit = options.limit != 0 && taken_ == options.limit;
     if (stopped_at_limit) break;
     take_file(file);
@@ -133,8 +128,7 @@ void document_run::take_file(std::uint32_t file) {
   const auto& from = with_.files[file];
   const auto source = with_.origins.source_of(from.path);
   if (!with_.loader.can_read(from)) return reject(file, "it needs the extractor, waggle-extract");
-  const auto hash = with_.loader.hash_of(from);
-  if (hash) hashes_[file] = content_hash(*hash);
+  const auto& hash = hashes_[file];
   if (!is_utf8(source + from.name)) return reject(file, "its path is not UTF-8");
   if (!hash) return reject(file, hash.error().message);
   const auto id = claim_id(file, source, *hash);
@@ -164,15 +158,15 @@ void document_run::take_file(std::uint32_t file) {
   }
   ++taken_;
   if (with_.dry_run) return count_accepted({file, *id, is_new}, true);
-  const bool may_lose_members = !is_new && content->is_markdown && known->second.hash != *hash;
+  const auto inherited = inherited_.find(file);
+  const bool is_renamed = inherited != inherited_.end();
+  const bool may_lose_members = !is_new && !is_renamed && content->is_markdown && known->second.hash != *hash;
   const auto earlier = may_lose_members ? with_.node.stored_text(*id) : outcome<std::string>(std::string());
   if (!earlier) return reject(file, earlier.error().message);
-  const auto inherited = is_new && options.sync ? metadata_of_renamed(file) : outcome<std::string>(std::string());
-  if (!inherited) return reject(file, inherited.error().message);
   json_writer w(batch_.emplace_back());
   w.begin_object().member("id", *id).member("text", content->text);
-  if (is_new)
-    w.member_raw("metadata", with_inherited(content->metadata, *inherited));
+  if (is_new || is_renamed)
+    w.member_raw("metadata", with_inherited(content->metadata, is_renamed ? inherited->second : ""));
   else
     w.member_raw("metadata_patch", with_.loader.metadata_patch(from, *content, *earlier));
   w.member("source", source)
@@ -183,20 +177,23 @@ void document_run::take_file(std::uint32_t file) {
   in_batch_.push_back({file, *id, is_new, is_same && with_.has_ttl});
 }
 
-outcome<std::string> document_run::metadata_of_renamed(std::uint32_t file) {
-  const auto file_name = [](const std::string& path) { return std::filesystem::path(path).filename(); };
-  std::vector<std::string> gone, moved;
-  const auto [first, last] = ids_by_hash_.equal_range(hashes_[file]);
-  for (const auto& [hash, id] : std::ranges::subrange(first, last)) {
-    const auto& source = with_.known.at(id).source;
-    if (!with_.origins.is_gone(source)) continue;
-    gone.push_back(id);
-    if (file_name(source) == file_name(with_.files[file].path)) moved.push_back(id);
+outcome<std::vector<std::uint32_t>> document_run::survey_files() {
+  std::vector<hashed_file> hashed;
+  for (const auto& file : with_.files) {
+    if (const auto stopped = with_.ledger.failure()) return *stopped;
+    const auto& hash = hashes_.emplace_back(with_.loader.hash_of(file));
+    hashed.push_back({with_.origins.source_of(file.path), hash ? content_hash(*hash) : ""});
   }
-  if (moved.size() == 1) gone = moved;
-  // Metadata may say who reads a document, so that of another one would be worse than none.
-  if (gone.size() > 1) warn(file, "several files that are gone had its content, so it takes the metadata of none");
-  return gone.size() == 1 ? with_.node.stored_metadata(gone.front()) : outcome<std::string>(std::string());
+  auto found = find_renames(hashed, with_.known, with_.origins);
+  for (const auto& [file, ids] : found.earlier_ids) {
+    // The metadata of another document would be worse than none.
+    if (ids.size() > 1) warn(file, "several files that are gone had its content, so it takes the metadata of none");
+    const bool reads = ids.size() == 1 && !with_.dry_run;
+    auto metadata = reads ? with_.node.stored_metadata(ids.front()) : outcome<std::string>(std::string());
+    if (!metadata) return metadata.error();
+    inherited_.emplace(file, std::move(*metadata));
+  }
+  return std::move(found.order);
 }
 
 void document_run::count_accepted(const open_document& document, bool changed) {
@@ -242,9 +239,9 @@ outcome<backlog_state> document_run::poll_backlog(int wait_ms, std::uint64_t unt
     with_.io.err << "waiting for the model: " << printable(backlog->stalled) << '\n';
   }
   if (wait_ms > 0 && stall_.has_lasted())
-    return command_failure(
-        exit_code::failed, stall_.reason(),
-        "once the model works, the node embeds what it has by itself; the same command then loads the rest");
+    return command_failure(exit_code::failed, stall_.reason(),
+                           "once the model works, the node embeds what it has by itself; the same command then loads "
+                           "the rest, and with --sync removes what is gone");
   return backlog;
 }
 

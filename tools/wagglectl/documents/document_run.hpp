@@ -45,8 +45,8 @@ class document_run {
   void take_file(std::uint32_t file);
   /// Its id; none if the file must not be put.
   std::optional<std::string> claim_id(std::uint32_t file, const std::string& source, const std::string& hash);
-  /// Of the document whose file is gone and had the same content; "" if there is no such one.
-  outcome<std::string> metadata_of_renamed(std::uint32_t file);
+  /// Hashes the files, and reads the metadata of renamed ones before any put replaces it. Returns the files' order.
+  outcome<std::vector<std::uint32_t>> survey_files();
   outcome<void> send_batch();
   void count_accepted(const open_document& document, bool changed);
   outcome<backlog_state> poll_backlog(int wait_ms, std::uint64_t until_chunks);
@@ -57,10 +57,11 @@ class document_run {
 
   const parts with_;
   document_progress progress_;
-  std::multimap<std::string, std::string> ids_by_source_, ids_by_hash_;  ///< of the known documents
-  std::map<std::string, std::string> sources_by_id_;                     ///< of this run's files
-  std::set<std::string> emptied_;                                        ///< ids
-  std::vector<std::string> hashes_;                                      ///< by file; "" if it cannot be read
+  std::multimap<std::string, std::string> ids_by_source_;  ///< of the known documents
+  std::map<std::string, std::string> sources_by_id_;       ///< of this run's files
+  std::set<std::string> emptied_;                          ///< ids
+  std::vector<result<std::string>> hashes_;                ///< by file
+  std::map<std::uint32_t, std::string> inherited_;         ///< by renamed file, its metadata
   std::map<std::string, std::uint32_t> rejected_by_hash_;
   std::vector<std::string> batch_;
   std::vector<open_document> in_batch_, pending_;

@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <ranges>
 
-#include "tools/wagglectl/import/ignore_rules.hpp"
-
 namespace waggle::ctl {
 namespace {
 namespace fs = std::filesystem;
@@ -21,12 +19,20 @@ std::vector<fs::path> folders_with_rules(const fs::path& folder) {
 
 }  // namespace
 
+void add_exclusion(ignore_rules& rules, const fs::path& root, const fs::path& typed, const std::string& pattern) {
+  rules.add(root, pattern.starts_with("./") ? pattern.substr(1) : pattern);
+  // A shell completes the path from the working directory.
+  const auto start = (typed / "").lexically_normal().string(), path = fs::path(pattern).lexically_normal().string();
+  if (!start.empty() && path.starts_with(start)) rules.add(root, path.substr(start.size() - 1));
+}
+
 result<folder_files> walk_folder(const fs::path& folder, std::span<const std::string> excluded, bool by_gitignore) {
   std::error_code error, unknown;
   const auto root = fs::canonical(folder, unknown);
   ignore_rules own, git;
-  for (const auto& pattern : excluded) own.add(root, pattern.starts_with("./") ? pattern.substr(1) : pattern);
+  for (const auto& pattern : excluded) add_exclusion(own, root, folder, pattern);
   const auto above = by_gitignore ? folders_with_rules(root) : std::vector<fs::path>();
+  if (!above.empty()) git.add_file_of(above.back(), ".git/info/exclude");
   for (const auto& one : std::views::reverse(above)) git.add_file_of(one);
 
   folder_files found;

@@ -6,8 +6,13 @@
 #include <vector>
 
 #include "base/error.hpp"
+#include "tools/wagglectl/import/ignore_rules.hpp"
 
 namespace waggle::ctl {
+
+/// A pattern of `--exclude` for the folder `root`, which the user has named as `typed`.
+void add_exclusion(ignore_rules& rules, const std::filesystem::path& root, const std::filesystem::path& typed,
+                   const std::string& pattern);
 
 struct folder_files {
   std::vector<std::filesystem::path> files;    ///< sorted

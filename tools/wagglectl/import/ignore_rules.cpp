@@ -53,8 +53,8 @@ void ignore_rules::add(const std::filesystem::path& folder, std::string_view lin
   rules_.push_back(std::move(made));
 }
 
-void ignore_rules::add_file_of(const std::filesystem::path& folder) {
-  const auto path = folder / ".gitignore";
+void ignore_rules::add_file_of(const std::filesystem::path& folder, std::string_view name) {
+  const auto path = folder / name;
   if (std::error_code unknown; !std::filesystem::is_regular_file(path, unknown)) return;
   std::ifstream file(path);
   for (std::string line; std::getline(file, line);) add(folder, without_bom(line));

@@ -11,8 +11,8 @@ class ignore_rules {
  public:
   /// `line` holds for the paths below `folder`, and overrides earlier ones. All paths are absolute and normal.
   void add(const std::filesystem::path& folder, std::string_view line);
-  /// The lines of the folder's `.gitignore`, if it has one.
-  void add_file_of(const std::filesystem::path& folder);
+  /// The lines of that file of the folder, if it has one.
+  void add_file_of(const std::filesystem::path& folder, std::string_view name = ".gitignore");
   /// It looks at this path alone, not at the folders above it.
   bool ignores(const std::filesystem::path& path, bool is_folder) const;
 

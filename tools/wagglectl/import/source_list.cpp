@@ -108,6 +108,14 @@ result<std::optional<source_format>> folder_format(const fs::path& folder, const
                  folder.string() + " has files of several formats; choose with --format " + names);
 }
 
+/// Whether rules for the folder `/` leave out the path or a folder above it, if `root` is taken for that folder.
+bool is_excluded_by(const ignore_rules& rules, const fs::path& path, const fs::path& root) {
+  const auto below = "/" / path.lexically_normal().lexically_relative(root.empty() ? "." : root.lexically_normal());
+  for (auto above = below.parent_path(); above.has_relative_path(); above = above.parent_path())
+    if (rules.ignores(above, true)) return true;
+  return rules.ignores(below, is_folder(path));
+}
+
 /// A few by their names, and more by their endings, the most frequent first.
 std::string summary_of_skipped(const std::vector<std::string>& names) {
   constexpr std::size_t named_max = 5;
@@ -131,7 +139,9 @@ constexpr std::string_view graph_remedy = "load it with `wagglectl graph import`
 
 class source_lister {
  public:
-  explicit source_lister(const import_options& options) : options_(options) {}
+  explicit source_lister(const import_options& options) : options_(options), unmatched_(options.excluded) {
+    std::erase_if(unmatched_, [](const std::string& pattern) { return pattern.starts_with('!'); });
+  }
 
   result<source_list> list() {
     const std::string& first = options_.sources.front();
@@ -152,6 +162,7 @@ class source_lister {
                          (options_.no_ignore ? "" : "; --no-ignore reads what .gitignore names");
     if (list_.files.empty() && list_.extracted.empty() && !list_.ignored.empty())
       return failure(ec::validation_error, "All documents in " + first + " are among " + ignored);
+    if (!unmatched_.empty()) list_.notes.push_back("no file matches --exclude " + name_list(unmatched_));
     if (!list_.ignored.empty()) list_.notes.push_back("left out: " + ignored);
     if (list_.files.empty() && list_.extracted.empty())
       return failure(ec::validation_error,
@@ -272,7 +283,7 @@ class source_lister {
       wanted = *format;
       if (by_gitignore && !found->ignored.empty()) take_ignored_records(path, root, *found, wanted);
     }
-    for (const auto& one : found->ignored) list_.ignored.push_back(one.string());
+    for (const auto& one : found->ignored) note_ignored(one, path);
     const bool has_documents = !wanted || wanted == source_format::documents;
     for (const auto& file : found->files)
       if (!has_documents || !add_extracted(file, root))
@@ -299,17 +310,22 @@ class source_lister {
     format = *of_all;
   }
 
+  void note_ignored(const fs::path& path, const fs::path& root) {
+    list_.ignored.push_back(path.string());
+    std::erase_if(unmatched_, [&](const std::string& pattern) {
+      ignore_rules rule;
+      add_exclusion(rule, "/", root, pattern);
+      return is_excluded_by(rule, path, root);
+    });
+  }
+
   /// Of a glob, whose fixed start is `root`.
   void skip_excluded(std::vector<fs::path>& paths, const fs::path& root) {
-    const fs::path top = "/";
     ignore_rules rules;
-    for (const auto& pattern : options_.excluded) rules.add(top, pattern);
+    for (const auto& pattern : options_.excluded) add_exclusion(rules, "/", root, pattern);
     std::erase_if(paths, [&](const fs::path& path) {
-      const auto below = path.lexically_normal().lexically_relative(root.empty() ? "." : root.lexically_normal());
-      bool is_excluded = rules.ignores(top / below, is_folder(path));
-      for (auto above = below.parent_path(); !is_excluded && !above.empty(); above = above.parent_path())
-        is_excluded = rules.ignores(top / above, true);
-      if (is_excluded) list_.ignored.push_back(path.string());
+      const bool is_excluded = is_excluded_by(rules, path, root);
+      if (is_excluded) note_ignored(path, root);
       return is_excluded;
     });
   }
@@ -346,6 +362,7 @@ class source_lister {
   const import_options& options_;
   source_list list_;
   std::vector<std::string> skipped_, links_;
+  std::vector<std::string> unmatched_;  ///< patterns of --exclude
 };
 
 }  // namespace

@@ -1,5 +1,6 @@
 """What `./waggle test`, `check`, `fuzz` and `upgrade` do."""
 
+import os
 import shutil
 import subprocess
 from collections.abc import Sequence
@@ -167,5 +168,7 @@ def _node_of(revision: str) -> Path:
         options = ["--native-file", str(native)] if native.exists() else ["--buildtype=release", "-Dwerror=false"]
         # Without the ceiling that node would report this checkout's commit as its own.
         env = {"GIT_CEILING_DIRECTORIES": str(source.parent)}
+        # Debian's compiler built the releases, and it builds every commit.
+        env["PATH"] = f"/usr/bin:{os.environ['PATH']}"
         BuildTree(source / "build/release", options, env, source).build(PROGRAMS[:2])
     return node

@@ -112,7 +112,7 @@ export async function collectionsAndPoints(ui, { music }) {
   await ui.submit("Save");
   await ui.showsText(/"note": "new"/);
   await ui.click("Edit payload");
-  await ui.page.route("**/update", (route) => route.continue({ postData: { ...route.request().postDataJSON(), if_version: 1 } }), { times: 1 });
+  await ui.page.route("**/update", (route) => route.continue({ postData: route.request().postData().replace(/"if_version":\d+/, '"if_version":1') }), { times: 1 });
   await ui.click("Save");
   await ui.showsError(/has changed meanwhile/);
   await ui.submit("Save");

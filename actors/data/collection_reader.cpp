@@ -1,4 +1,5 @@
 #include "actors/data/collection_reader.hpp"
+#include "actors/data/chunk_order.hpp"
 
 #include <algorithm>
 #include <map>
@@ -327,6 +328,7 @@ result<std::vector<point_record>> collection_reader::chunks(const std::string& i
   if (!is_text) found.clear();
   // Keys are in byte order, where 10 comes before 2.
   std::ranges::stable_sort(found, {}, [](const point_record& chunk) { return chunk.data.id.str().size(); });
+  sort_by_chunk_index(found);
   return found;
 }
 

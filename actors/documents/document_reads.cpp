@@ -92,8 +92,14 @@ result<std::optional<whole_document>> read_whole(const collection_reader& reader
   return std::optional(std::move(*whole));
 }
 
-/// Merges a page of first chunks with the pending versions in its range. A document is listed at the id of its first
-/// chunk, or at `<id>#0` while it has none.
+/// Where a document is listed whose first chunk has this id. That chunk's number changes with edits, so it counts as 0.
+std::string position_of(const std::string& first_chunk) {
+  const auto document = document_of(first_chunk);
+  return document == first_chunk ? first_chunk : std::string(document) + "#0";
+}
+
+/// Merges a page of first chunks with the pending versions in its range. A document without a published chunk is listed
+/// at `<id>#0`.
 class page_merger {
  public:
   page_merger(const collection_reader& reader, const std::string& after, const point_page& firsts)
@@ -103,13 +109,13 @@ class page_merger {
     for (const auto& first : firsts_.points) {
       auto version = version_in(first.data.payload);
       if (!version) continue;
-      auto& summary = by_position_[first.data.id.str()];
+      auto& summary = by_position_[position_of(first.data.id.str())];
       summary.id = document_of(first.data.id.str());
       show_published(summary, std::move(*version));
     }
     std::ranges::sort(unpublished);
     if (auto added = add_unlisted(unpublished, limit); !added) return added.error();
-    document_page page{{}, firsts_.next_cursor};
+    document_page page{{}, position_of(firsts_.next_cursor)};
     for (auto at = by_position_.begin(); at != by_position_.end(); ++at) {
       if (page.documents.size() == limit) {
         page.next = std::prev(at)->first;
@@ -230,7 +236,8 @@ reply<document_page> list_documents(ops::context& c, const collection_reader& wi
   auto unpublished = co_await std::move(reading);
   if (!unpublished) co_return unpublished.error();
   co_await await_searchable(with_views.record().owner);
-  const auto firsts = co_await ops::list_points(c, with_views, first_chunks, limit, 0, after, page_bytes, false);
+  const auto after_chunks = after.ends_with("#0") ? std::string(document_of(after)) + "#:" : after;
+  const auto firsts = co_await ops::list_points(c, with_views, first_chunks, limit, 0, after_chunks, page_bytes, false);
   if (!firsts) co_return firsts.error();
   auto merging =
       c.db.read_disk(c.scope, [&] { return page_merger(with_views, after, *firsts).merge(*unpublished, limit); });

@@ -31,7 +31,7 @@ bool holds_other_content(const stored_document& stored, const std::string& hash)
 result<void> merge_stored_metadata(document_input& input, const stored_document& stored) {
   if (input.metadata_patch.empty()) return {};
   const auto published = stored.published();
-  std::string earlier = published ? published->info.metadata : "";
+  std::string earlier = published ? published->info.metadata : input.initial_metadata;
   if (stored.pending) earlier = stored.pending->info.metadata;
   json_parser parser;
   const auto patch = parser.parse(input.metadata_patch);

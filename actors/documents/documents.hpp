@@ -14,14 +14,18 @@ using ops::reply;
 inline constexpr std::size_t text_bytes_max = std::size_t{16} << 20;
 /// A chunk's id adds `#` and up to eight digits.
 inline constexpr std::size_t id_bytes_max = 247;
+inline constexpr std::size_t page_label_bytes_max = 64;
 
 struct document_input {
   std::string id, text;
   version_info info;  ///< without a hash, it gets the SHA-256 of the text
   text_syntax syntax = text_syntax::markdown;
   std::optional<failure> invalid;
-  std::string metadata_patch = {};  ///< unless "", its metadata is the stored one with this RFC 7396 patch
-  bool replaces = true;             ///< else CONFLICT if its id has a point, or a version with another hash
+  std::string metadata_patch = {};            ///< unless "", its metadata is the stored one with this RFC 7396 patch
+  bool replaces = true;                       ///< else CONFLICT if its id has a point, or a version with another hash
+  std::string initial_metadata = {};          ///< what the patch applies to if no document has the id
+  std::vector<std::string> page_labels = {};  ///< as printed, from the first page on
+  std::optional<used_numbers> follows = {};   ///< the ids to keep, if they are those of another collection
 };
 
 struct put_outcome {

@@ -47,6 +47,7 @@ std::optional<last_version> last_version_of(const stored_document& stored, bool 
   }
   if (last.chunks.empty()) return std::nullopt;
   for (const auto& chunk : last.chunks) last.input.text += chunk.content;
+  last.input.page_labels = page_labels_of(last.chunks);
   return last;
 }
 
@@ -93,8 +94,10 @@ result<void> replacement_plan::add(const std::string& id) {
   const auto has = last_version_of(*held, replacement_.record().ttl_seconds != 0);
   const auto& info = version->input.info;
   if (!has || has->input.text != version->input.text || has->input.info.hash != info.hash ||
-      has->input.info.source != info.source || has->input.info.metadata != info.metadata) {
+      has->input.info.source != info.source || has->input.info.metadata != info.metadata ||
+      has->input.page_labels.empty() != version->input.page_labels.empty()) {
     version->input.syntax = syntax_of(*version);
+    version->input.follows = numbers_used_by(*wanted);
     documents_.push_back(std::move(version->input));
   } else if (held->pending && !held->pending->error.empty()) {
     add_obstacle(group, "the model refuses a part of its text");

@@ -39,12 +39,12 @@ document_names names_in(json_value metadata) {
   return {path.substr(path.find_last_of("/\\") + 1), text("title")};
 }
 
-result<void> check_metadata(const std::string& metadata, bool paged) {
+result<void> check_metadata(const std::string& metadata, page_members pages) {
   json_parser parser;
   const auto parsed = parser.parse(metadata.empty() ? "{}" : metadata);
   if (!parsed) return parsed.error();
   for (const auto member : parsed->as_object())
-    if (is_chunk_member(member.key, paged))
+    if (is_chunk_member(member.key, pages))
       return failure::validation("metadata." + std::string(member.key),
                                  "is a member of each chunk's payload; rename it");
   return {};
@@ -56,7 +56,7 @@ version_drafter::version_drafter(const ops::context& c, const collection_record&
     : dimension_(collection.config.dimension),
       has_model_(ops::has_model(collection)),
       embeds_(ops::embeds_texts(ops::known_vector_source(collection))),
-      stores_context_(c.db.all_speak(format_gate::release_0_4)),
+      writes_version_2_(c.db.all_speak(format_gate::release_0_4)),
       bytes_max_(std::min(limits::log_entry_bytes_max * 3 / 4, c.db.memory().limit() / copies_of_put)) {
   const auto schema = collection.schema();
   const auto& provider = collection.config.embedding_provider;
@@ -91,7 +91,7 @@ std::vector<document_chunk> version_drafter::cut(const document_input& input, co
   const auto metadata = parser.parse(input.info.metadata);
   const auto names = metadata ? names_in(*metadata) : document_names();
   auto chunks = cut_document(input.text, input.syntax, limits, contents, names);
-  if (!stores_context_)
+  if (!writes_version_2_)
     for (auto& chunk : chunks) chunk.context.clear();
   // Earlier chunks without a context have no vector to keep then, and are too long to fit beside one.
   const auto adds_to_heading = [](const document_chunk& one) { return one.context.size() > one.heading.size(); };
@@ -125,7 +125,16 @@ result<new_version> version_drafter::draft(const document_input& input, const st
       if (embeds_) bm25_embedding(chunk.model_input(), word_hashes_.back());
     }
   }
-  if (auto valid = check_metadata(input.info.metadata, has_pages(version.chunks)); !valid) return valid.error();
+  const bool paged = has_pages(version.chunks);
+  const page_members pages{paged, paged && writes_version_2_ && !input.page_labels.empty()};
+  if (pages.label) label_pages(version.chunks, input.page_labels);
+  if (auto valid = check_metadata(input.info.metadata, pages); !valid) return valid.error();
+  std::vector<chunk_identity> identities;
+  identities.reserve(version.chunks.size());
+  for (const auto& chunk : version.chunks) identities.emplace_back(chunk.content, chunk.heading);
+  version.info.numbering = {};
+  if (writes_version_2_)
+    version.info.numbering = number_chunks(identities, input.follows ? *input.follows : numbers_used_by(stored));
   reuse_vectors(version.chunks, stored.current);
   reuse_vectors(version.chunks, stored.staged);
   return version;

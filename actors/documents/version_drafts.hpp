@@ -27,7 +27,7 @@ class version_drafter {
                                   chunk_limits limits) const;
 
   const std::uint32_t dimension_;
-  const bool has_model_, embeds_, stores_context_;
+  const bool has_model_, embeds_, writes_version_2_;
   const std::size_t bytes_max_;  ///< of one document's points
   std::string model_;            ///< all that a vector depends on beside the text
   chunk_limits limits_;

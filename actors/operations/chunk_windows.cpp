@@ -1,26 +1,41 @@
 #include "actors/operations/chunk_windows.hpp"
 
 #include <algorithm>
-#include <charconv>
+#include <limits>
+#include <map>
 #include <set>
 
+#include "actors/data/chunk_order.hpp"
+#include "actors/versions/chunk_payloads.hpp"
 #include "storage/payload/filter_builder.hpp"
 
 namespace waggle::ops {
 namespace {
 
-/// None unless the id is that of one of several chunks.
-std::vector<std::string> ids_beside(std::string_view id, std::size_t window, window_side side) {
-  const auto mark = id.rfind('#');
-  if (mark == std::string_view::npos) return {};
-  std::uint32_t number = 0;
-  const auto parsed = std::from_chars(id.begin() + mark + 1, id.end(), number);
-  if (parsed.ec != std::errc() || parsed.ptr != id.end()) return {};
-  const std::size_t index = number, first = side == window_side::after ? index + 1 : index - std::min(index, window);
-  const auto end = side == window_side::after ? first + window : index;
-  std::vector<std::string> ids;
-  for (auto other = first; other < end; ++other) ids.emplace_back(id.substr(0, mark + 1)).append(std::to_string(other));
-  return ids;
+/// A chunk's document, and its index there.
+using document_place = std::pair<std::string_view, std::int64_t>;
+
+/// None unless it is one of several chunks.
+std::optional<document_place> place_in_document(const found_row& point) {
+  const auto document = documents::document_of(point.row.id);
+  const auto index = document == point.row.id ? std::nullopt : chunk_index_in(point.row.payload);
+  if (!index || *index > std::numeric_limits<std::uint32_t>::max()) return std::nullopt;
+  return document_place(document, *index);
+}
+
+using indexes_by_document = std::map<std::string_view, std::set<std::int64_t>>;
+
+/// Takes as many documents out of `wanted` as one filter has room for beside the user's.
+result<filter> take_filter(indexes_by_document& wanted, const filter& accept, const filter_context& filters) {
+  constexpr std::size_t documents_at_once = 100;
+  filter_builder builder(filters);
+  builder.add(accept).should();
+  for (std::size_t i = 0; i < documents_at_once && !wanted.empty(); ++i) {
+    const auto one = wanted.extract(wanted.begin());
+    const std::vector<match_value> indexes(one.mapped().begin(), one.mapped().end());
+    builder.begin_group().match("parent_id", one.key()).match_any("chunk_index", indexes).end();
+  }
+  return builder.build();
 }
 
 }  // namespace
@@ -31,26 +46,36 @@ result<void> find_neighbours(shard_view::views shards, const query_request& plan
   if (2 * plan.window * found.size() > neighbours_max)
     return failure::validation(
         "window", "would bring more than " + std::to_string(neighbours_max) + " chunks; lower it, or the limit");
-  std::set<std::string> ids;
+  const auto window = static_cast<std::int64_t>(plan.window);
+  indexes_by_document wanted;
   found.each_point([&](const scored_point& point, const point_group* /*group*/) {
-    for (const auto side : {window_side::before, window_side::after})
-      for (auto& id : ids_beside(point.row.id, plan.window, side)) ids.insert(std::move(id));
+    const auto place = place_in_document(point);
+    for (auto step = -window; place && step <= window; ++step)
+      if (step != 0) wanted[place->first].insert(place->second + step);
   });
-  if (ids.empty()) return {};
-  const auto accept = filter_builder(filters).has_id({ids.begin(), ids.end()}).add(plan.root.accept).build();
-  if (!accept) return accept.error();
-  found.neighbours = shard_view::matching(shards, &*accept, ids.size(), {}, false);
+  std::multimap<document_place, found_row> by_place;
+  while (!wanted.empty()) {
+    const auto accept = take_filter(wanted, plan.root.accept, filters);
+    if (!accept) return accept.error();
+    for (auto& chunk : shard_view::matching(shards, &*accept, neighbours_max, {}, false))
+      if (const auto place = place_in_document(chunk)) by_place.emplace(*place, std::move(chunk));
+  }
+  for (auto& [place, chunk] : by_place) found.neighbours.push_back(std::move(chunk));
   return {};
 }
 
 std::vector<const found_row*> window_of(const query_result& found, const found_row& point, std::size_t window,
                                         window_side side) {
-  const auto id_of = [](const found_row& one) { return one.row.id; };
+  const auto place = place_in_document(point);
+  if (!place) return {};
+  const auto first_from = [&](std::int64_t step) {
+    return std::ranges::lower_bound(found.neighbours, std::optional(document_place(place->first, place->second + step)),
+                                    std::less(), place_in_document);
+  };
+  const auto steps = static_cast<std::int64_t>(window), first = side == window_side::after ? 1 : -steps;
   std::vector<const found_row*> chunks;
-  for (const auto& id : ids_beside(point.row.id, window, side)) {
-    const auto at = std::ranges::lower_bound(found.neighbours, std::string_view(id), {}, id_of);
-    if (at != found.neighbours.end() && at->row.id == id) chunks.push_back(&*at);
-  }
+  for (const auto& chunk : std::ranges::subrange(first_from(first), first_from(first + steps)))
+    chunks.push_back(&chunk);
   return chunks;
 }
 

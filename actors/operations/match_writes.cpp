@@ -147,7 +147,8 @@ bool may_change_text(json_value patch, const row_fields& row) {
   if (row.payload.find(joined_content_mark) != std::string_view::npos) return true;
   if (!patch.is_object()) return false;
   bool names_own = false;
-  for (const auto member : patch.as_object()) names_own = names_own || documents::is_chunk_member(member.key, true);
+  for (const auto member : patch.as_object())
+    names_own = names_own || documents::is_chunk_member(member.key, {true, true});
   return names_own;
 }
 

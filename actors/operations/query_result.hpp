@@ -34,7 +34,7 @@ struct query_result {
   scored_points points;             ///< best first; none if the plan groups them
   std::vector<point_group> groups;  ///< best first
   search_explain explain;
-  std::vector<found_row> neighbours = {};  ///< the chunks in the windows of its points, ordered by id
+  std::vector<found_row> neighbours = {};  ///< the chunks in the windows of its points, by document and index
 
   /// Calls visit(point, its group or null) in the order of the answer.
   template <class Visit>

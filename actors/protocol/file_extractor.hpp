@@ -10,6 +10,7 @@ struct extracted_file {
   std::vector<std::string> warnings;
   /// If the file gives no text: a sentence that does not name it, and a word such as `scanned`.
   std::string error, reason;
+  std::vector<std::string> page_labels = {};
 };
 
 class file_extractor {

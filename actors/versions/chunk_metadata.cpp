@@ -13,11 +13,11 @@ class payload_view {
  public:
   explicit payload_view(std::string_view payload) {
     if (const auto parsed = parser_.parse(payload); parsed && parsed->is_object()) root_ = *parsed;
-    paged_ = owns_page(root_);
+    pages_ = page_members_of(root_);
   }
 
   json_value operator[](std::string_view name) const { return root_[name]; }
-  bool owns(std::string_view name) const { return is_chunk_member(name, paged_); }
+  bool owns(std::string_view name) const { return is_chunk_member(name, pages_); }
   bool is_child_of(std::string_view document) const {
     const auto parent = root_["parent_id"];
     return parent.is_string() && parent.as_string() == document && root_["chunk_index"].present();
@@ -33,7 +33,7 @@ class payload_view {
  private:
   json_parser parser_;
   json_value root_;
-  bool paged_ = false;
+  page_members pages_;
 };
 
 struct narrowing {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <tuple>
 
 #include "base/text_out.hpp"
 #include "base/work_limit.hpp"
@@ -22,12 +23,13 @@ std::uint64_t number_in(json_value value) {
   return value.get_uint64(number) ? number : 0;
 }
 
-std::string metadata_in(json_value payload, bool paged) {
+std::string metadata_in(json_value payload) {
+  const auto pages = page_members_of(payload);
   std::string metadata;
   json_writer w(metadata);
   w.begin_object();
   for (const auto member : payload.as_object())
-    if (!is_chunk_member(member.key, paged)) w.member_raw(member.key, json_value(member.value).to_text());
+    if (!is_chunk_member(member.key, pages)) w.member_raw(member.key, json_value(member.value).to_text());
   w.end_object();
   return metadata;
 }
@@ -41,6 +43,13 @@ struct text_position {
     line += static_cast<std::uint64_t>(std::ranges::count(text, '\n'));
     page += static_cast<std::uint64_t>(std::ranges::count(text, '\f'));
   }
+  /// Returns where the chunk's first word stands.
+  text_position enter(std::string_view content) {
+    auto first_word = *this;
+    first_word.pass(content.substr(0, content.find_first_not_of(white_space)));
+    pass(content);
+    return first_word;
+  }
 };
 
 void write_manifest(json_writer& w, const pending_manifest& manifest) {
@@ -51,17 +60,25 @@ void write_manifest(json_writer& w, const pending_manifest& manifest) {
   w.end_array();
   if (!manifest.error.empty()) w.member("error", manifest.error);
   if (!manifest.replaces.empty()) w.member("replaces", manifest.replaces);
+  const auto& numbering = manifest.info.numbering;
+  if (numbering.next == 0) return;
+  w.member("next", numbering.next).key("numbers").begin_array();
+  for (const auto& run : numbering.runs) w.begin_array().value(run.first).value(run.count).end_array();
+  w.end_array();
 }
 
-std::vector<kept_run> runs_in(json_value list) {
-  std::vector<kept_run> runs;
+/// Each is a list of so many numbers.
+template <class Run, std::size_t Members>
+std::vector<Run> runs_in(json_value list) {
+  std::vector<Run> runs;
   if (!list.is_array()) return runs;
   for (const auto element : list.as_array()) {
     const json_value run(element);
-    if (!run.is_array() || run.size() != 3) continue;
-    std::vector<std::uint64_t> numbers;
-    for (const auto number : run.as_array()) numbers.push_back(number_in(json_value(number)));
-    runs.push_back({numbers[0], numbers[1], numbers[2]});
+    if (!run.is_array() || run.size() != Members) continue;
+    std::array<std::uint64_t, Members> numbers{};
+    auto* next = numbers.data();
+    for (const auto number : run.as_array()) *next++ = number_in(json_value(number));
+    runs.push_back(std::apply([](auto... members) { return Run{members...}; }, numbers));
   }
   return runs;
 }
@@ -75,38 +92,59 @@ stored_chunk::stored_chunk(point stored, seq_no seq) : data(std::move(stored)), 
   heading = text_in(payload["heading"]);
   context = context_in(payload);
   hash = text_in(payload["chunk_hash"]);
+  if (page_members_of(payload).label) page_label = text_in(payload["page_label"]);
   index = number_in(payload["chunk_index"]);
   body = number_in(payload["staged"]["body"]);
 }
 
 chunk_draft stored_chunk::draft() const {
-  return {{content, body, heading, context}, hash, data.vector.empty() ? nullptr : &data.vector};
+  return {{content, body, heading, context}, hash, data.vector.empty() ? nullptr : &data.vector, page_label};
 }
 
-bool is_chunk_member(std::string_view name, bool paged) {
-  constexpr std::array<std::string_view, 12> names = {
-      "content",       "parent_id",     "chunk_index",     "heading",         "line",  "offset", "chunk_hash",
-      "overlap_bytes", "document_hash", "document_source", "document_chunks", "staged"};
-  return std::ranges::find(names, name) != names.end() || name == chunk_context_member || (paged && name == "page");
+bool is_chunk_member(std::string_view name, page_members pages) {
+  constexpr std::array<std::string_view, 13> names = {
+      "content",         "parent_id",           "chunk_index",   "heading",       "line",
+      "offset",          "chunk_hash",          "overlap_bytes", "document_hash", "document_source",
+      "document_chunks", "document_next_chunk", "staged"};
+  return std::ranges::find(names, name) != names.end() || name == chunk_context_member ||
+         (pages.number && name == "page") || (pages.label && name == "page_label");
 }
 
-bool owns_page(json_value payload) {
-  if (!payload.is_object()) return false;
-  bool has_page = false;
+page_members page_members_of(json_value payload) {
+  if (!payload.is_object()) return {};
+  page_members found;
   for (const auto member : payload.as_object()) {
-    if (member.key == "line") return has_page;
-    has_page = has_page || member.key == "page";
+    if (member.key == "line") return found;
+    found.number = found.number || member.key == "page";
+    found.label = found.label || member.key == "page_label";
   }
-  return false;
+  return {};
 }
 
 bool has_pages(std::span<const chunk_draft> chunks) {
   return std::ranges::any_of(chunks, [](const auto& one) { return one.content.find('\f') != std::string_view::npos; });
 }
 
-std::string chunk_id(const std::string& document, std::size_t index, std::size_t chunks) {
-  return chunks == 1 ? document : document + "#" + std::to_string(index);
+void label_pages(std::span<chunk_draft> chunks, std::span<const std::string> labels) {
+  text_position at;
+  for (auto& chunk : chunks) {
+    const auto page = at.enter(chunk.content).page;
+    chunk.page_label = page <= labels.size() && !labels[page - 1].empty() ? labels[page - 1] : std::to_string(page);
+  }
 }
+
+std::vector<std::string> page_labels_of(std::span<const chunk_draft> chunks) {
+  std::vector<std::string> labels;
+  text_position at;
+  for (const auto& chunk : chunks) {
+    const auto page = at.enter(chunk.content).page;
+    if (chunk.page_label.empty()) continue;
+    labels.resize(page);
+    labels.back() = chunk.page_label;
+  }
+  return labels;
+}
+
 std::string staged_id(const std::string& document, std::size_t index) {
   return document + "#0" + std::to_string(index + 1);
 }
@@ -122,24 +160,25 @@ std::vector<std::string> payloads_of(const std::string& document, const version_
   for (const auto& chunk : chunks) {
     work_limit::check();
     const auto index = payloads.size();
-    auto first_word = at;
-    first_word.pass(chunk.content.substr(0, chunk.content.find_first_not_of(white_space)));
+    const auto offset = at.offset;
+    const auto first_word = at.enter(chunk.content);
     auto& payload = payloads.emplace_back();
     json_writer w(payload);
     w.begin_object().member("content", chunk.content).member("parent_id", document).member("chunk_index", index);
     if (!chunk.heading.empty()) w.member("heading", chunk.heading);
     if (!chunk.context.empty()) w.member(chunk_context_member, chunk.context);
     if (paged) w.member("page", first_word.page);
-    w.member("line", first_word.line).member("offset", at.offset);
+    if (!chunk.page_label.empty()) w.member("page_label", chunk.page_label);
+    w.member("line", first_word.line).member("offset", offset);
     if (!chunk.hash.empty()) w.member("chunk_hash", chunk.hash);
     if (index == 0) {
       w.member("document_hash", info.hash).member("document_chunks", chunks.size());
+      if (info.numbering.next != 0) w.member("document_next_chunk", info.numbering.next);
       if (!info.source.empty()) w.member("document_source", info.source);
       if (chunks.size() > 1) w.member("overlap_bytes", 0);  // for the routes that join a text's chunks
     }
     if (info.metadata.size() > 2) payload.append(",").append(info.metadata, 1, info.metadata.size() - 2);
     payload += '}';
-    at.pass(chunk.content);
   }
   return payloads;
 }
@@ -164,11 +203,14 @@ std::optional<pending_manifest> manifest_in(std::string_view payload) {
   const auto staged = stored["staged"];
   if (number_in(staged["chunks"]) == 0) return std::nullopt;
   const bool paged = staged["paged"].is_bool() && staged["paged"].as_bool();
-  return pending_manifest{{text_in(staged["hash"]), text_in(staged["source"]), metadata_in(stored, paged)},
+  return pending_manifest{{text_in(staged["hash"]),
+                           text_in(staged["source"]),
+                           metadata_in(stored),
+                           {runs_in<number_run, 2>(staged["numbers"]), number_in(staged["next"])}},
                           number_in(staged["chunks"]),
                           text_in(staged["digest"]),
                           paged,
-                          runs_in(staged["kept"]),
+                          runs_in<kept_run, 3>(staged["kept"]),
                           text_in(staged["error"]),
                           text_in(staged["replaces"])};
 }
@@ -177,9 +219,11 @@ std::optional<published_version> version_in(std::string_view payload) {
   thread_local json_parser parser;
   const auto stored = parse_payload(parser, payload);
   if (!stored["document_hash"].is_string()) return std::nullopt;
-  return published_version{
-      {text_in(stored["document_hash"]), text_in(stored["document_source"]), metadata_in(stored, owns_page(stored))},
-      number_in(stored["document_chunks"])};
+  return published_version{{text_in(stored["document_hash"]),
+                            text_in(stored["document_source"]),
+                            metadata_in(stored),
+                            {.next = number_in(stored["document_next_chunk"])}},
+                           number_in(stored["document_chunks"])};
 }
 
 }  // namespace waggle::documents

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "actors/versions/chunk_numbers.hpp"
 #include "base/ids.hpp"
 #include "base/json.hpp"
 #include "storage/text/document_chunks.hpp"
@@ -18,11 +19,14 @@ namespace waggle::documents {
 struct version_info {
   std::string hash, source;
   std::string metadata;  ///< a compact JSON object, or ""
+  /// A published version's has only `next`, because the ids of its points show the rest.
+  chunk_numbering numbering = {};
 };
 
 struct chunk_draft : document_chunk {
   std::string hash = {};                       ///< of what the model gets; "" without a model
   const std::vector<float>* vector = nullptr;  ///< null: it has yet to be embedded
+  std::string page_label = {};                 ///< all chunks of a version have one, or none
 };
 
 /// Chunks of the current version that the pending one has too.
@@ -44,7 +48,7 @@ struct pending_manifest {
 /// A stored point of a document. Nothing is trusted: a client can edit a payload, or upload one in a backup.
 struct stored_chunk {
   point data;
-  std::string content, heading, context, hash;
+  std::string content, heading, context, hash, page_label;
   std::uint64_t index = 0, body = 0;
   seq_no version;
 
@@ -53,18 +57,25 @@ struct stored_chunk {
   chunk_draft draft() const;
 };
 
+/// Whether `page` and `page_label` are a chunk's own. Otherwise metadata may use these names.
+struct page_members {
+  bool number = false, label = false;
+};
 /// Whether chunks have a member of this name, so that metadata must not.
-bool is_chunk_member(std::string_view name, bool paged);
-/// Whether the payload's `page` is the chunk's own. The node writes that before `line`, and the metadata behind it.
-bool owns_page(json_value payload);
+bool is_chunk_member(std::string_view name, page_members pages);
+/// The node writes its own before `line`, and the metadata behind it.
+page_members page_members_of(json_value payload);
 bool has_pages(std::span<const chunk_draft> chunks);
+/// A page without a label gets its number.
+void label_pages(std::span<chunk_draft> chunks, std::span<const std::string> labels);
+/// Those of the pages on which a chunk begins, and "" for the others.
+std::vector<std::string> page_labels_of(std::span<const chunk_draft> chunks);
 
-std::string chunk_id(const std::string& document, std::size_t index, std::size_t chunks);
-/// The leading zero keeps it apart from `chunk_id`.
+/// The leading zero keeps it apart from `chunk_ids`.
 std::string staged_id(const std::string& document, std::size_t index);
 /// The staged chunk that has the manifest. It waits until the version is published.
 std::string head_id(const std::string& document);
-/// Of any of these three.
+/// Of a published or a staged chunk.
 std::string_view document_of(std::string_view chunk);
 
 std::vector<std::string> payloads_of(const std::string& document, const version_info& info,

@@ -60,10 +60,10 @@ std::vector<point> pending_points(const stored_document& stored) {
     for (const auto& chunk : stored.staged) points.push_back(chunk.data);
     return points;
   }
-  for (auto& payload : payloads_of(stored.id, stored.pending.value().info, chunks)) {
-    auto id = chunk_id(stored.id, points.size(), chunks.size());
-    points.push_back(point_of(std::move(id), std::move(payload), nullptr, 0));
-  }
+  const auto& info = stored.pending.value().info;
+  auto ids = chunk_ids(stored.id, info.numbering, chunks.size());
+  for (auto& payload : payloads_of(stored.id, info, chunks))
+    points.push_back(point_of(std::move(ids[points.size()]), std::move(payload), nullptr, 0));
   return points;
 }
 

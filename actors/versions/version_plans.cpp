@@ -42,12 +42,14 @@ document_op change_to(const stored_document& stored, std::vector<point> wanted, 
   return op;
 }
 
-document_op publish(const stored_document& stored, std::span<const chunk_draft> chunks,
-                    std::vector<std::string> payloads, bool expires) {
+document_op publish(const stored_document& stored, const version_info& info, std::span<const chunk_draft> chunks,
+                    bool expires) {
+  auto ids = chunk_ids(stored.id, info.numbering, chunks.size());
+  auto payloads = payloads_of(stored.id, info, chunks);
   std::vector<point> points;
   points.reserve(chunks.size());
   for (std::size_t i = 0; i < chunks.size(); ++i)
-    points.push_back(point_of(chunk_id(stored.id, i, chunks.size()), std::move(payloads[i]), chunks[i].vector, 0));
+    points.push_back(point_of(std::move(ids[i]), std::move(payloads[i]), chunks[i].vector, 0));
   return change_to(stored, std::move(points), expires);
 }
 
@@ -65,8 +67,8 @@ class current_chunks {
     if (wanted.vector == nullptr || found == by_hash_.end() || found->first != wanted.hash) return nullptr;
     const auto* chunk = found->second;
     by_hash_.erase(found);
-    const bool is_same =
-        chunk->content == wanted.content && chunk->heading == wanted.heading && chunk->context == wanted.context;
+    const bool is_same = chunk->content == wanted.content && chunk->heading == wanted.heading &&
+                         chunk->context == wanted.context && chunk->page_label == wanted.page_label;
     return is_same && payload_bytes <= chunk->data.payload.size() + payload_growth_max ? chunk : nullptr;
   }
 
@@ -98,8 +100,9 @@ std::optional<std::vector<point>> narrowed_chunks(const stored_document& stored,
   return narrowed;
 }
 
-document_op stage(const stored_document& stored, const new_version& version, std::span<const std::string> payloads) {
+document_op stage(const stored_document& stored, const new_version& version) {
   const auto& chunks = version.chunks;
+  const auto payloads = payloads_of(stored.id, version.info, chunks);
   const auto head = static_cast<std::size_t>(std::ranges::find(chunks, nullptr, &chunk_draft::vector) - chunks.begin());
   pending_manifest manifest{version.info, chunks.size(), digest_of_text(chunks), has_pages(chunks), {}, {}};
   auto narrowed = narrowed_chunks(stored, version.info.metadata);
@@ -158,7 +161,7 @@ std::optional<document_op> publish_pending(const stored_document& stored, const 
   }
   const auto& info = stored.pending->info;
   if (info.metadata.size() * chunks.size() > room) return std::nullopt;
-  return publish(stored, chunks, payloads_of(stored.id, info, chunks), expires);
+  return publish(stored, info, chunks, expires);
 }
 
 /// Stores the vectors that there are. With an `error`, the other chunks wait no longer.
@@ -228,10 +231,9 @@ void reuse_vectors(std::span<chunk_draft> chunks, std::span<const stored_chunk> 
 }
 
 document_op plan_put(const stored_document& stored, const new_version& version, bool expires) {
-  auto payloads = payloads_of(stored.id, version.info, version.chunks);
   if (std::ranges::find(version.chunks, nullptr, &chunk_draft::vector) != version.chunks.end())
-    return stage(stored, version, payloads);
-  return publish(stored, version.chunks, std::move(payloads), expires);
+    return stage(stored, version);
+  return publish(stored, version.info, version.chunks, expires);
 }
 
 std::vector<chunk_draft> pending_chunks(const stored_document& stored) {
@@ -239,6 +241,22 @@ std::vector<chunk_draft> pending_chunks(const stored_document& stored) {
   for (const auto* source : pending_sources(stored)) chunks.push_back(source->draft());
   if (!chunks.empty() && digest_of_text(chunks) != stored.pending->text_digest) chunks.clear();
   return chunks;
+}
+
+used_numbers numbers_used_by(const stored_document& stored) {
+  used_numbers used;
+  if (const auto published = stored.published()) used.next = published->info.numbering.next;
+  for (const auto& chunk : stored.current)
+    if (const auto& id = chunk.data.id.str(); is_document_chunk(id, chunk.data.payload))
+      used.add(id, {chunk.content, chunk.heading});
+  // No reader has seen the numbers of a pending version, unless it has taken them from one that is gone.
+  if (used.next != 0 || !stored.pending) return used;
+  const auto& numbering = stored.pending->info.numbering;
+  used.next = numbering.next;
+  const auto chunks = numbering.next == 0 ? std::vector<chunk_draft>() : pending_chunks(stored);
+  const auto ids = chunk_ids(stored.id, numbering, chunks.size());
+  for (std::size_t i = 0; i < chunks.size(); ++i) used.add(ids[i], {chunks[i].content, chunks[i].heading});
+  return used;
 }
 
 std::vector<const stored_chunk*> waiting_chunks(const stored_document& stored) {

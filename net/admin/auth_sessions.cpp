@@ -23,12 +23,10 @@ http_response token_answer(const session_token& token) {
 failure no_token_shown() { return failure(ec::bad_request, "This route needs a user's token from POST /auth/login, and the request has none"); }
 
 /// The words of a key; for others, the names of their permissions.
-std::vector<std::string> permissions_of(const identity_context& c) {
+void write_own_grant(json_writer& w, const identity_context& c) {
   if (c.who->kind == principal_kind::local_key)
-    if (const auto key = c.identity->book().find_key(c.who->key_id)) return key->record.grant.permissions;
-  std::vector<std::string> list;
-  for (const auto name : c.who->may.permissions.names()) list.emplace_back(name);
-  return list;
+    if (const auto key = c.identity->book().find_key(c.who->key_id)) return write_grant(w, key->record.grant);
+  w.member("permissions", c.who->may.permissions.names());
 }
 }  // namespace
 
@@ -74,7 +72,7 @@ answer auth_me(identity_context& c) {
   w.begin_object().member("kind", to_string(who.kind)).member("user_id", who.user_id).member("username", who.username);
   const auto user = who.kind == principal_kind::jwt ? c.identity->book().find_user(who.username) : nullptr;
   w.member("roles", user ? user->record.roles : std::vector<std::string>());
-  w.member("permissions", permissions_of(c));
+  write_own_grant(w, c);
   write_tenant_id(w, who.tenant == tenant_id{} ? std::nullopt : who.tenant);
   if (who.kind != principal_kind::jwt && !who.key_id.empty()) w.member("key_id", who.key_id);
   w.end_object();

@@ -72,7 +72,15 @@ declare namespace Api {
   type GraphStats = { node_count: number; relationship_count: number };
   type Counted = { name: string; count: number };
 
-  type Me = { kind: string; username: string; permissions: string[]; tenant_id: string | null; key_id?: string };
+  interface Me {
+    kind: string;
+    username: string;
+    permissions: string[];
+    scopes?: { collection: string; permissions: string[] }[] | null;
+    allowed_functions?: string[] | null;
+    tenant_id: string | null;
+    key_id?: string;
+  }
   type ValidKey = { tenant_id: string | null; tenant_name: string; permissions: string[]; allowed_functions: string[] | null };
   interface Key {
     id: string;

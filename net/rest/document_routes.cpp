@@ -1,7 +1,6 @@
 #include "net/rest/document_routes.hpp"
 
 #include <algorithm>
-#include <array>
 #include <set>
 
 #include "actors/data/collection_reader.hpp"
@@ -9,22 +8,32 @@
 #include "actors/documents/embedding_jobs.hpp"
 #include "actors/documents/reembedding.hpp"
 #include "actors/versions/open_steps.hpp"
-#include "base/crypto.hpp"
 #include "base/limits.hpp"
 #include "base/text_out.hpp"
-#include "base/work_limit.hpp"
 #include "net/rest/data_request.hpp"
+#include "net/rest/document_listing.hpp"
 #include "net/rest/document_puts.hpp"
 #include "net/rest/item_report.hpp"
-#include "net/rest/point_pages.hpp"
 
 namespace waggle::rest {
 namespace {
 
 using documents::document_input;
-constexpr std::array<std::string_view, 3> status_names = {"ready", "pending", "failed"};
 
-std::string_view name_of(documents::document_status status) { return status_names[static_cast<std::size_t>(status)]; }
+std::vector<std::string> read_page_labels(decoder& d) {
+  std::vector<std::string> labels;
+  if (d.member({"page_labels"}).missing()) return labels;
+  const auto list = d.array({"page_labels"});
+  if (!list.is_array()) return labels;
+  for (const auto element : list.as_array()) {
+    const json_value label(element);
+    if (!label.is_string() || label.as_string().size() > documents::page_label_bytes_max)
+      d.refuse("page_labels", "must be strings of at most 64 bytes");
+    if (d.failed()) break;
+    labels.emplace_back(label.as_string());
+  }
+  return labels;
+}
 
 /// `path_id`: of a PUT.
 document_input read_document_input(json_members json, const std::string* path_id, std::size_t payload_bytes_max) {
@@ -47,6 +56,11 @@ document_input read_document_input(json_members json, const std::string* path_id
     input.metadata_patch = has_patch ? patch.to_text() : "{}";
   else if (has_patch)
     d.refuse("metadata_patch", "cannot be combined with `metadata`; send one of them");
+  if (!d.member({"initial_metadata"}).missing()) {
+    if (input.metadata_patch.empty()) d.refuse("initial_metadata", "cannot be combined with `metadata`");
+    input.initial_metadata = d.payload({"initial_metadata"}, payload_bytes_max);
+  }
+  input.page_labels = read_page_labels(d);
   if (input.info.hash.size() > hash_bytes_max) d.refuse("hash", "must have at most 128 bytes");
   if (input.info.source.size() > document_source_bytes_max) d.refuse("source", "must have at most 4096 bytes");
   const auto syntax = d.optional_text({"syntax"}).value_or("markdown");
@@ -110,13 +124,6 @@ answer put_all(document_context& c, const std::string* path_id) {
 answer put_documents(document_context& c) { return put_all(c, nullptr); }
 answer put_document(document_context& c) { return put_all(c, &c.scope.path_value(1)); }
 
-void write_summary(json_writer& w, const documents::document_summary& one) {
-  w.member("id", one.id).member("status", name_of(one.status)).member("searchable", one.searchable);
-  w.member("hash", one.info.hash).member("chunks", one.chunks);
-  if (!one.info.source.empty()) w.member("source", one.info.source);
-  if (!one.error.empty()) w.member("error", one.error);
-}
-
 result<int> read_wait_ms(const http_request& http) {
   const auto asked = query_number(http, "wait_ms", 0);
   if (!asked) return asked.error();
@@ -159,60 +166,6 @@ answer patch_document(document_context& c) {
   if (const auto done = co_await documents::patch_metadata(c, c.scope.path_value(0), id, patch); !done)
     co_return done.error();
   co_return co_await show_document(c, id, 0, false);
-}
-
-answer list_documents(document_context& c) {
-  constexpr std::uint64_t page_default = 100, page_max = 1000;
-  const auto& http = c.http();
-  const auto limit = query_number(http, "limit", page_default, 1);
-  if (!limit) co_return limit.error();
-  const auto after = base64url_decode(http.parameter("cursor").value_or(""));
-  if (!after) co_return failure::validation("cursor", "is not a `next_cursor` of this route");
-  const auto source = http.parameter("source"), status = http.parameter("status");
-  if (status && std::ranges::count(status_names, *status) == 0)
-    co_return failure::validation("status", "must be ready, pending or failed");
-  page_request asked;
-  if (const auto text = http.parameter("filter"))
-    if (const auto read = asked.read_filter(*text); !read) co_return read.error();
-  const bool with_metadata = http.parameter("with_metadata") == "true";
-  const auto is_left_out = [&](const documents::document_summary& one) {
-    work_limit::check();
-    return (source && one.info.source != *source) || (status && name_of(one.status) != *status) ||
-           (asked.accept && !asked.accept->matches(one.id, one.info.metadata, false));
-  };
-  const auto reader = co_await c.db.open(c.scope, c.scope.path_value(0), true);
-  if (!reader) co_return reader.error();
-  std::string out;
-  json_writer w(out);
-  w.begin_object().key("documents").begin_array();
-  // A page that a filter has emptied is passed over, while there is time.
-  auto next = *after;
-  std::size_t shown = 0;
-  const auto enough_ms = c.scope.deadline_ms() * 3 / 4;
-  do {
-    const auto page = co_await documents::list_documents(c, **reader, next, std::min(*limit, page_max));
-    if (!page) co_return page.error();
-    auto selecting = c.db.compute(c.scope, [&]() -> result<std::vector<const documents::document_summary*>> {
-      std::vector<const documents::document_summary*> selected;
-      for (const auto& one : page->documents)
-        if (!is_left_out(one)) selected.push_back(&one);
-      return selected;
-    });
-    const auto selected = co_await std::move(selecting);
-    if (!selected) co_return selected.error();
-    for (const auto* one : *selected) {
-      write_summary(w.begin_object(), *one);
-      if (with_metadata) w.member_raw("metadata", one->info.metadata.empty() ? "{}" : one->info.metadata);
-      w.end_object();
-      if (const auto room = c.scope.reserve_answer(out.size()); !room) co_return room.error();
-    }
-    shown += selected->size();
-    next = page->next;
-  } while (shown == 0 && !next.empty() && c.scope.deadline_ms() > enough_ms);
-  w.end_array();
-  if (!next.empty()) w.member("next_cursor", base64url_encode(next));
-  w.end_object();
-  co_return json_response(std::move(out));
 }
 
 answer delete_document(document_context& c) {

@@ -11,8 +11,8 @@ namespace waggle::rest {
 inline std::vector<named_schema> with_document_schemas(std::span<const named_schema> others) {
   std::vector<named_schema> all{
       {"NewDocument",
-       "{id?: Id, text: string, metadata?: object | null, metadata_patch?: object, "
-       "source?: string, hash?: string, syntax?: TextSyntax}"},
+       "{id?: Id, text: string, metadata?: object | null, metadata_patch?: object, initial_metadata?: object, "
+       "page_labels?: [string], source?: string, hash?: string, syntax?: TextSyntax}"},
       {"TextSyntax", R"("markdown" | "plain")"},
       {"DocumentPut", R"({id: string, status: "ready" | "pending" | "rejected", changed: boolean, chunks: integer, )"
                       "chunks_to_embed: integer, error?: string, code?: string, warnings?: [string]}"},
@@ -30,7 +30,8 @@ inline std::vector<route_schema> with_document_routes(std::span<const route_sche
   const std::initializer_list<route_schema> own{
       {"POST /collections/{name}/documents", "{documents: [DocumentPut]}", "{documents: [NewDocument]}", ""},
       {"GET /collections/{name}/documents", "{documents: [Document], next_cursor?: string}", "",
-       "limit?: integer, cursor?: string, source?: string, status?: string, filter?: string, with_metadata?: boolean"},
+       "limit?: integer, cursor?: string, source?: string, status?: string, filter?: string, with_metadata?: boolean, "
+       "order_by?: string, direction?: string"},
       {"PUT /collections/{name}/documents/{id}", "DocumentPut", "NewDocument", "replace?: boolean"},
       {"GET /collections/{name}/documents/{id}", "Document", "", "with_text?: boolean, wait_ms?: integer"},
       {"PATCH /collections/{name}/documents/{id}", "Document", "{metadata: object}", ""},

@@ -1,7 +1,6 @@
 #include "net/rest/file_routes.hpp"
 
 #include <algorithm>
-#include <array>
 #include <charconv>
 #include <map>
 
@@ -104,16 +103,50 @@ ops::reply<stored_file> store_file(file_context& c, const std::string& collectio
   co_return stored;
 }
 
+result<std::map<std::string_view, form_part>> read_parts(const http_request& http,
+                                                         std::initializer_list<std::string_view> names) {
+  auto form = form_reader::open(http.header("Content-Type").value_or(""), http.body);
+  if (!form) return form.error();
+  std::map<std::string_view, form_part> parts;
+  while (!form->at_end()) {
+    const auto part = form->next();
+    if (!part) return part.error();
+    if (std::ranges::count(names, part->name) == 0) {
+      std::string known;
+      for (const auto name : names) known.append(known.empty() ? "" : ", ").append(name);
+      return failure::validation(part->name.size() <= 64 && is_utf8(part->name) ? part->name : "body",
+                                 "is not supported; the parts are " + known);
+    }
+    if (!parts.emplace(part->name, *part).second) return failure::validation(part->name, "is given twice");
+  }
+  return parts;
+}
+
+/// The body is the file, or a form, which has room for more metadata than a URL.
+result<uploaded_file> read_file_request(const http_request& http, const std::string& id) {
+  uploaded_file file{id, std::string(http.parameter("source").value_or("")), http.body,
+                     http.parameter("metadata").value_or("")};
+  if (const auto valid = check_document_id(file.id); !valid) return valid.error();
+  if (file.source.size() > document_source_bytes_max || !is_utf8(file.source))
+    return failure::validation("source", "must have at most 4096 bytes of UTF-8");
+  if (!http.header("Content-Type").value_or("").starts_with("multipart/form-data")) return file;
+  auto parts = read_parts(http, {"file", "metadata"});
+  if (!parts) return parts.error();
+  if (!parts->contains("file")) return failure::validation("file", "is required in a form");
+  file.bytes = parts->at("file").content;
+  if (!parts->contains("metadata")) return file;
+  if (!file.metadata.empty()) return failure::validation("metadata", "is both in the query and in the form");
+  file.metadata = parts->at("metadata").content;
+  return file;
+}
+
 answer put_file(file_context& c) {
   const auto& collection = c.scope.path_value(0);
   const auto& http = c.http();
-  const uploaded_file file{c.scope.path_value(1), std::string(http.parameter("source").value_or("")), http.body,
-                           http.parameter("metadata").value_or("")};
-  if (const auto valid = check_document_id(file.id); !valid) co_return valid.error();
-  if (http.header("Content-Type").value_or("").starts_with("multipart/form-data"))
-    co_return failure::validation("body", "must be the file itself, not a form; with curl, send it by -T FILE");
-  if (file.source.size() > document_source_bytes_max || !is_utf8(file.source))
-    co_return failure::validation("source", "must have at most 4096 bytes of UTF-8");
+  auto reading = c.db.take_in(c.scope, [&] { return read_file_request(http, c.scope.path_value(1)); });
+  const auto asked = co_await std::move(reading);
+  if (!asked) co_return asked.error();
+  const auto& file = *asked;
   if (const auto reader = co_await c.db.open(c.scope, collection, false); !reader) co_return reader.error();
   const auto format = format_of_file(file.id, false);
   if (!format) co_return format.error();
@@ -134,26 +167,8 @@ struct upload_form {
   std::optional<std::size_t> chunk_size;
 };
 
-result<std::map<std::string_view, form_part>> read_upload_parts(const http_request& http) {
-  constexpr std::array<std::string_view, 5> names = {"file", "collection_name", "chunk_size", "chunk_overlap",
-                                                     "metadata"};
-  auto form = form_reader::open(http.header("Content-Type").value_or(""), http.body);
-  if (!form) return form.error();
-  std::map<std::string_view, form_part> parts;
-  while (!form->at_end()) {
-    const auto part = form->next();
-    if (!part) return part.error();
-    if (std::ranges::count(names, part->name) == 0)
-      return failure::validation(part->name.size() <= 64 && is_utf8(part->name) ? part->name : "body",
-                                 "is not supported; the parts are file, collection_name, metadata, chunk_size and "
-                                 "chunk_overlap");
-    if (!parts.emplace(part->name, *part).second) return failure::validation(part->name, "is given twice");
-  }
-  return parts;
-}
-
 result<upload_form> read_upload_form(const http_request& http) {
-  auto read = read_upload_parts(http);
+  auto read = read_parts(http, {"file", "collection_name", "metadata", "chunk_size", "chunk_overlap"});
   if (!read) return read.error();
   auto& parts = *read;
   const auto file = parts["file"];

@@ -19,7 +19,7 @@ rest_lib = static_library('waggle_rest',
     'step_rights.cpp', 'vector_pages.cpp', 'vectors.cpp']),
   custom_target(kwargs: async_unit, output: 'point_routes.unity.cpp', input: ['point_routes.cpp', 'point_writes.cpp']),
   custom_target(kwargs: async_unit, output: 'documents.unity.cpp', input: [
-    'document_puts.cpp', 'document_routes.cpp', 'file_routes.cpp', 'uploaded_file.cpp']),
+    'document_listing.cpp', 'document_order.cpp', 'document_puts.cpp', 'document_routes.cpp', 'file_routes.cpp', 'uploaded_file.cpp']),
   custom_target(kwargs: async_unit, output: 'search.unity.cpp', input: ['item_report.cpp', 'search_responses.cpp', 'search_routes.cpp']),
   cpp_args: hot_args, include_directories: root_inc, dependencies: rest_deps)
 rest_dep = declare_dependency(link_with: rest_lib, dependencies: rest_deps)

@@ -257,7 +257,7 @@ constexpr route_schema schemas[] = {
     {"GET /ui/{file}", "text", "", ""},
     // local identity
     {"POST /auth/login", "Session", "{username: string, password: string}", ""},
-    {"GET /auth/me", "{kind: string, user_id: string, username: string, roles: [string], permissions: [string], tenant_id: string | null, key_id?: string}", "", ""},
+    {"GET /auth/me", "{kind: string, user_id: string, username: string, roles: [string], permissions: [string], scopes?: any, allowed_functions?: [string] | null, tenant_id: string | null, key_id?: string}", "", ""},
     {"POST /auth/logout", "Done", "", ""},
     {"POST /auth/refresh", "Session", "", ""},
     {"POST /auth/introspect", "{active: boolean, scope?: string, sub?: string, exp?: integer, username?: string}", "{token: string}", ""},

@@ -146,6 +146,7 @@ result<documents::document_input> document_of_file(const uploaded_file& file, fi
   documents::document_input input;
   input.id = file.id;
   input.text = std::move(content.text);
+  input.page_labels = std::move(content.page_labels);
   input.info = {sha256_hex(file.bytes), file.source, std::move(*metadata)};
   if (kind == file_kind::plain || kind == file_kind::code) input.syntax = text_syntax::plain;
   return input;

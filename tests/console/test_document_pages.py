@@ -85,6 +85,20 @@ def test_an_upload_waits_for_a_full_queue_also_on_another_page(make_node, model,
     assert library.texts() == {f"many/{name}": text for name, text in texts.items()}
 
 
+def test_an_upload_ends_with_its_collection(make_node, model, tmp_path):
+    node = make_node({**providers_setting(tmp_path, model.embedder()), "limits.max_backlog_chunks": 4}).start()
+    Library(node.client()).create()
+    many = write_folder(tmp_path / "many", {f"{number:02}.txt": f"Note {number}" for number in range(30)})
+    browse("documents.uploadIntoDeletedCollection", node, many=many)
+
+
+def test_a_filter_finds_a_part_of_a_file_name(node):
+    library = Library(node.client()).create(embedding_provider="none")
+    for name in ("leave", "travel"):
+        library.put(name, "Thirty days.\f", metadata={"file_path": f"hr/{name}.docx"}, page_labels=["xii"])
+    browse("documents.filterByFileName", node)
+
+
 def test_files_are_found_by_their_words_without_a_model(node):
     browse("documents.withoutModel", node)
     assert node.client().ok("GET", "/collections/zeitung")["text_analysis"]["language"] == "german"

@@ -86,8 +86,9 @@ def test_a_backlog_is_distributed_with_its_collection(start_world, model):
     Cluster.wait_until(lambda: docs.client.delete(docs.url("ballast")).status == 200)
     model.resume()
     check_finished(docs)
-    docs.put("titled", prose(6), metadata={"title": "Almanac"})
-    docs.wait()
+    for text in (prose(6), prose(3, 1) + "\n" + prose(6)):
+        docs.put("titled", text, metadata={"title": "Almanac"})
+        docs.wait()
     chunks = [{"id": chunk["id"], "payload": chunk["payload"]} for chunk in docs.points("titled")]
     found = docs.client.ok("POST", f"{docs.path}/query", {"text": "almanac", "mode": "keyword", "window": 1})
     after = {hit["id"]: hit["after"] for hit in found["results"]}

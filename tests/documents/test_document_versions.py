@@ -218,6 +218,9 @@ def test_a_put_changes_only_the_metadata_that_it_names(docs, model):
         publish(docs, model)
         assert docs.get(ID)["metadata"] == metadata
     assert docs.client.put(docs.url(ID), {"text": "x", "metadata": {}, "metadata_patch": {}}).status == 400
+    for id_, metadata in ((ID, {"kind": "a"}), ("new", {"acl": ["ann"], "kind": "a"})):
+        docs.put(id_, "Wax.", metadata_patch={"kind": "a"}, initial_metadata={"acl": ["ann"]})
+        assert docs.get(id_)["metadata"] == metadata
 
 
 def test_hits_do_not_show_a_documents_source(docs):

@@ -31,7 +31,7 @@ def files(node, tmp_path, samples):
 
 def test_each_format_is_cited_and_a_bad_file_is_named(files):
     pages = (lines(700, "Trains", size=14) + lines(670, "Book early."), "", lines(700, "Keep the receipts."))
-    files.write("all/travel.pdf", pdf(*pages, outline=[("Trains", 0, 715)], title="Travel"))
+    files.write("all/travel.pdf", pdf(*pages, outline=[("Trains", 0, 715)], title="Travel", labels="0<</S/D/St 417>>"))
     files.write("all/scan.pdf", pdf(IMAGE))
     files.write("all/locked.pdf", pdf(lines(700, "a"), encrypted=True))
     files.write("all/hours.html", PAGE)
@@ -49,6 +49,7 @@ def test_each_format_is_cited_and_a_bad_file_is_named(files):
         return tuple(found["results"][0]["payload"].get(name) for name in ("file_path", "title", "page", "heading"))
 
     assert cited("receipts") == ("all/travel.pdf", "Travel", 3, "Trains")
+    assert [point["payload"].get("page_label") for point in files.points().values()].count("419") == 1
     assert cited("opens at nine") == ("all/hours.html", "Café", None, "Hours")
     assert cited("sunny") == ("all/handbook.docx", "Handbook", None, "Leave > Steps")
     assert cited("grow slowly")[::2] == ("all/plan.pptx", 1)

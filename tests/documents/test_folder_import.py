@@ -110,6 +110,29 @@ def test_a_changed_file_keeps_the_metadata_that_it_did_not_bring(files):
     assert files.docs.get("notes/a.md")["metadata"] == {"file_path": "notes/a.md", "kind": "b", "acl": ["ann"]}
 
 
+def test_a_patch_outlives_the_front_matter_until_the_file_changes_that_member(files):
+    def metadata_after(front, text, *options):
+        files.write("notes/a.md", f"---\n{front}\n---\n{text}")
+        files.run("notes", *options)
+        return {name: one for name, one in files.docs.get("notes/a.md")["metadata"].items() if name != "file_path"}
+
+    front, patched = "acl: [ann, bob]\npublic: true", {"acl": ["ann"]}
+    metadata_after(front, "Bees dance.")
+    files.docs.client.ok("PATCH", files.docs.url("notes/a.md"), {"metadata": patched | {"public": None}})
+    assert metadata_after(front, "Bees dance.") == patched
+    assert metadata_after(front, "Ants march.", "--sync") == patched
+    assert metadata_after("acl: [ann, bob]", "Ants march.") == patched
+    assert metadata_after("acl: [ann, bob]", "Ants march.", "--encoding", "utf-8") == patched
+    assert metadata_after("acl: [eve]", "Ants march.") == {"acl": ["eve"]}
+
+
+def test_wider_options_bring_the_members_that_a_document_lacks(files):
+    files.write("notes/a.md", "---\nkind: a\nteam: b\n---\nBees dance.")
+    files.run("notes", "--payload-fields", "kind")
+    files.run("notes")
+    assert files.docs.get("notes/a.md")["metadata"] == {"file_path": "notes/a.md", "kind": "a", "team": "b"}
+
+
 def test_the_limit_of_a_sync_counts_unchanged_files(files):
     files.fill("notes", 5)
     files.sync("notes")

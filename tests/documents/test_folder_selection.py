@@ -158,11 +158,25 @@ def test_invalid_front_matter_is_rejected_and_the_earlier_version_stays(files):
     assert metadata == {"file_path": "f/a.md", "secret": True, "open": False, "word": "True"}
 
 
-def test_a_form_is_not_taken_for_the_file(files):
+def test_a_form_brings_the_file_and_its_metadata(files):
     files.load("a.md", "Wax.")
-    form = {"Content-Type": "multipart/form-data; boundary=b"}
-    refused = files.client.put(f"/collections/{files.collection}/files/b.md", b"--b\r\n\r\nWax.", headers=form)
-    assert refused.status == 400 and "-T" in refused.json()["error"]
+
+    def put(parts, query=""):
+        body = "".join(f'--b\r\nContent-Disposition: form-data; name="{name}"\r\n\r\n{part}\r\n' for name, part in parts)
+        form = {"Content-Type": "multipart/form-data; boundary=b"}
+        return files.client.put(f"/collections/{files.collection}/files/b.md{query}", f"{body}--b--".encode(), headers=form)
+
+    file, metadata = ("file", "Comb."), ("metadata", '{"team": "field"}')
+    for refused, member in [
+        (put([("upload", "Comb.")]), "upload"),
+        (put([metadata]), "file"),
+        (put([file, file]), "file"),
+        (put([file, metadata], "?metadata=%7B%7D"), "metadata"),
+    ]:
+        assert (refused.status, refused.json()["details"]["field"]) == (400, member)
+    assert put([file, metadata]).status == 200
+    stored = Library(files.client, files.collection).get("b.md")
+    assert (stored["text"], stored["metadata"]) == ("Comb.", {"file_path": "b.md", "team": "field"})
 
 
 MARKDOWN = {

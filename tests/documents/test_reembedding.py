@@ -112,12 +112,21 @@ def test_documents_are_cut_as_if_they_were_put(node, model, first):
         library.put("c", "Short.")
         library.put("d", prose(9, 4))
     oracle.wait()
+
+    def texts_by_id():
+        points = docs.client.ok("GET", f"{docs.path}/vectors?limit=1000")["vectors"]
+        return {point["id"]: point["payload"]["content"] for point in points if "#" in point["id"]}
+
+    cited = texts_by_id()
+    assert "a.md#0" in cited
     docs.reembed("large")
 
     def state(library):
-        return library.list(), [(hit["id"], hit["payload"], hit["vector"]) for hit in library.points()]
+        chunks = [(hit["payload"] | {"document_next_chunk": 0}, hit["vector"]) for hit in library.points()]
+        return library.list(), chunks
 
     assert state(docs) == state(oracle)
+    assert all(cited.get(id_, text) == text for id_, text in texts_by_id().items())
 
 
 def test_what_has_no_text_or_is_refused_changes_nothing(docs, large):

@@ -109,6 +109,7 @@ def documents(tenant):
     library.check_vectors()
     (hit,) = library.client.ok("POST", f"{library.path}/query", {"text": "almanac", "window": 1})["results"]
     assert (hit["scores"].keys(), hit["before"], hit["after"]) == ({"vector", "text"}, [], [])
+    assert [one["id"] for one in library.list("order_by=title&direction=desc")] == ["pending"]
 
 
 def item_results(tenant):

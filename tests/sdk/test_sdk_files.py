@@ -53,6 +53,7 @@ def test_a_file_becomes_a_document(sdk, url, file):
     sdk.connect(url)
     # UTF-16 is no valid UTF-8, so it does not survive an SDK that takes the bytes for text.
     content, id, metadata = TEXT.encode("utf-16"), "hive/50% é?.md", {"someKey": 2**63 - 1, "other_key": "a&b"}
+    metadata["readers"] = [f"reader-{n}@hive.example" for n in range(2000)]  # More than a URL holds.
     call = {"collection": "c", "id": id, "file": file(content)}
     put = sdk.ok("put_file", **call, metadata=metadata, source="a b")
     assert put == {"id": id, "status": "ready", "changed": True, "chunks": 1, "chunks_to_embed": 0, "warnings": []}
@@ -110,6 +111,8 @@ def test_documents_are_listed_by_their_metadata(sdk, url):
     assert [(each["id"], each["metadata"]) for each in found] == [(d["id"], d["metadata"]) for d in documents[1::2]]
     page = sdk.ok("page_documents", collection="c", filter={"must_not": odd["must"]})["documents"]
     assert [(each["id"], each.get("metadata")) for each in page] == [("d0", None), ("d2", None), ("d4", None)]
+    found = sdk.ok("list_documents", collection="c", page_size=2, order_by="hiveName", descending=True)
+    assert [each["id"] for each in found] == ["d1", "d3", "d5", "d0", "d2", "d4"]
 
 
 def test_a_string_is_sent_as_it_is(sdk, url, plain):

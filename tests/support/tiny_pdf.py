@@ -19,7 +19,7 @@ def rule(x1, y1, x2, y2):
     return f"{x1} {y1} m {x2} {y2} l S\n"
 
 
-def pdf(*pages, outline=(), title="", encrypted=False, fields=(), font="", character_map=""):
+def pdf(*pages, outline=(), title="", encrypted=False, fields=(), font="", character_map="", labels=""):
     """An entry of `outline` is a title, a page's index and a height. The last is a child of the one before it.
 
     `fields` are the entries of the first page's widgets. `font` is the dictionary of the font `Own`, in which MAP
@@ -32,8 +32,9 @@ def pdf(*pages, outline=(), title="", encrypted=False, fields=(), font="", chara
     fonts = f"<</Font<<{''.join(f'/{name}{FONT.format(base)}' for name, base in FONTS.items())}{own}>>>>"
     widgets = " ".join(f"{extra + 1 + index} 0 R" for index in range(len(fields)))
     form = f"/AcroForm<</Fields[{widgets}]>>" if fields else ""
+    numbering = f"/PageLabels<</Nums[{labels}]>>" if labels else ""
     objects = [
-        f"<</Type/Catalog/Pages 2 0 R{f'/Outlines<</First {first} 0 R>>' if outline else ''}{form}>>",
+        f"<</Type/Catalog/Pages 2 0 R{f'/Outlines<</First {first} 0 R>>' if outline else ''}{form}{numbering}>>",
         f"<</Type/Pages/Kids[{kids}]/Count {len(pages)}/MediaBox[0 0 612 792]/Resources{fonts}>>",
         f"<</Title({title})>>",
     ]

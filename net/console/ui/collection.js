@@ -73,7 +73,8 @@ export function collectionLink(name, tab = "") {
  */
 export function collectionFrame(context, allTabs) {
   const [name = "", tabName] = context.segments;
-  const tabs = allTabs.filter((tab) => tab.functions.some((one) => context.who.may("R", one)));
+  const who = context.who.within(name);
+  const tabs = allTabs.filter((tab) => tab.functions.some((one) => who.may("R", one)));
   const current = tabName ? tabs.find((tab) => tab.name === tabName) : tabs[0];
   /** @type {() => Promise<Api.Collection>} */
   const load = async () => context.api.get(path`/collections/${name}`);
@@ -84,7 +85,7 @@ export function collectionFrame(context, allTabs) {
     fill(header, pageHeader(collection.name, summary.filter(Boolean).join(" · "), badge(collection.status)));
     return header;
   };
-  const ofTab = { ...context, recount: () => attempt(() => load().then(showHeader, (error) => context.signal.aborted || Promise.reject(error))) };
+  const ofTab = { ...context, who, recount: () => attempt(() => load().then(showHeader, (error) => context.signal.aborted || Promise.reject(error))) };
   /** @param {Api.Collection} collection */
   const render = (collection) => [
     showHeader(collection),

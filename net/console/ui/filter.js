@@ -21,7 +21,8 @@ function valueOf(text) {
 const TESTS = [
   ["equals", "must", (key, text) => ({ key, match: { value: valueOf(text) } })],
   ["does not equal", "must_not", (key, text) => ({ key, match: { value: valueOf(text) } })],
-  ["contains the words", "must", (key, text) => ({ key, match: { text } })],
+  ["contains the text", "must", (key, substring) => ({ key, match: { substring } })],
+  ["has the whole words", "must", (key, text) => ({ key, match: { text } })],
   ["is at least", "must", (key, text) => ({ key, range: { gte: valueOf(text) } })],
   ["is at most", "must", (key, text) => ({ key, range: { lte: valueOf(text) } })],
   ["is empty", "must", (key) => ({ is_empty: { key } })],

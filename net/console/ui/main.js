@@ -92,7 +92,10 @@ async function enter(session) {
     const { segments: [name, ...segments], query } = readAddress();
     const page = name ? pages.find((one) => one.name === name) : pages[0];
     document.title = `${segments[0] ?? page?.title ?? "Not available"} · Waggle`;
-    const unavailable = () => emptyState("warning", "This page is not available", "It does not exist on this node, or your credential may not use it.");
+    const unavailable = () =>
+      pages.length === 0
+        ? emptyState("key", "This key cannot use the console", "It is for MCP, or for functions that no page calls. Sign in with a key that may read.")
+        : emptyState("warning", "This page is not available", "It does not exist on this node, or your credential may not use it.");
     frame.show(page, page ? page.render({ ...clients, who, access, actingFor, actFor, segments, query, signal, sessionSignal: screenSignal }) : unavailable());
   }
 

@@ -18,6 +18,12 @@ const GRAPH = ":graph";
 /** @param {string} name of a collection in a backup */
 const label = (name) => (name === GRAPH ? "the graph" : name);
 
+/** @param {Api.Backup} backup */
+function contents({ collections }) {
+  const hasGraph = collections.includes(GRAPH);
+  return plural(collections.length - Number(hasGraph), "collection") + (hasGraph ? " and the graph" : "");
+}
+
 /** @param {Client} api */
 async function loadBackups(api) {
   // The jobs come first: if none is running, the list that follows has their results.
@@ -120,7 +126,7 @@ export function backupsPage(context) {
   /** @type {(data: Awaited<ReturnType<typeof loadBackups>>) => import("./dom.js").Content} */
   const render = ({ backups, schedule, jobs }) => {
     const list = table(backups, [
-      ["Name", (one) => [h("strong", {}, one.name), h("small", {}, `${one.kind}, ${one.format} · ${plural(one.collections.length, "collection")}`)], "text"],
+      ["Name", (one) => [h("strong", {}, one.name), h("small", {}, `${one.kind}, ${one.format} · ${contents(one)}`)], "text"],
       ["Status", (one) => badge(one.status)],
       ["Created", (one) => time(one.created_at)],
       ["Points", (one) => count(one.vector_count), "number"],

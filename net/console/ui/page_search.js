@@ -168,7 +168,7 @@ function searchControls({ api, who, query }, collection, hasTexts) {
     h("div", { class: "row" }, field("Group by", groupBy), field("Diversity", diversity)),
     h("div", { class: "actions" }, checkbox("Rerank", rerank), checkbox("Exact", exact), explainBox),
   ];
-  return { elements, request, address, queryText: () => (hasText() ? text.value : "") };
+  return { elements, request, address, queryText: () => (hasText() ? text.value : ""), groupKey: () => (groupBy.disabled ? "" : groupBy.value.trim()) };
 }
 
 /**
@@ -187,14 +187,16 @@ function playground(context, collection, hasTexts) {
   /**
    * @param {Api.Found} found
    * @param {string} queryText
+   * @param {string} groupKey
    */
-  function results({ results: hits, duration_ms: duration, trace }, queryText) {
+  function results({ results: hits, duration_ms: duration, trace }, queryText, groupKey) {
+    const grouping = groupKey && `, and has the field "${groupKey}" to group by`;
     const open = (/** @type {string} */ id) => openPoint(context, collection, id, () => panel.requestSubmit());
     const isReadable = hits.some(textOf);
     const body = h("div");
     const show = (/** @type {string} */ chosen) => {
       view = chosen;
-      if (hits.length === 0) fill(body, emptyState("search", "No results", "No point matches the query, the filter and the minimum score."));
+      if (hits.length === 0) fill(body, emptyState("search", "No results", `No point matches the query, the filter and the minimum score${grouping}.`));
       else if (isReadable && view === "passages") fill(body, passages(hits, matcher(queryText, collection.text_analysis.language), open));
       else fill(body, table(hits, [["Score", score], ...pointColumns(hits, 4, open)]));
     };
@@ -207,12 +209,12 @@ function playground(context, collection, hasTexts) {
   async function search() {
     fill(output, h("div", { class: "card" }, loadingState()));
     try {
-      const queryText = controls.queryText();
+      const [queryText, groupKey] = [controls.queryText(), controls.groupKey()];
       const [route, body] = await controls.request();
       // The search that the address has started must not stand in the history twice.
       if (isFromAddress) isFromAddress = false;
       else if (!context.signal.aborted && location.hash !== controls.address()) history.pushState(null, "", controls.address());
-      fill(output, results(await context.api.post(route, body), queryText), asCurl(route, body, context));
+      fill(output, results(await context.api.post(route, body), queryText, groupKey), asCurl(route, body, context));
       // In a narrow window the results are below the form, out of sight.
       if (output.offsetTop > panel.offsetTop) output.scrollIntoView();
     } catch (error) {

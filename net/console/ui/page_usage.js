@@ -38,15 +38,20 @@ function totals(stats) {
   return card("All time", rows);
 }
 
-/** @param {Api.Statistics} stats */
-function byCollection({ collections }) {
-  const total = collections.reduce((sum, one) => sum + one.storage, 0);
+/**
+ * @param {Api.Statistics} stats
+ * @param {Api.Quota} quota
+ */
+function byCollection({ collections }, quota) {
+  const inCollections = collections.reduce((sum, one) => sum + one.storage, 0);
+  const total = Math.max(inCollections, quota.storage.used);
   const rows = table(collections.toSorted((a, b) => b.storage - a.storage), [
     ["Collection", (one) => one.name, "text"],
     ["Points", (one) => count(one.vectors), "number"],
     ["Storage, without index", (one) => h("span", { class: "gauge" }, bytes(one.storage), bar(`Share of ${one.name}`, one.storage / total, "meter")), "number"],
   ]);
-  return collections.length > 0 && card("Storage by collection", rows);
+  const copies = total > inCollections && h("footer", {}, `Backups and snapshots take the other ${bytes(total - inCollections)}.`);
+  return (collections.length > 0 || copies) && card("Storage by collection", [collections.length > 0 && rows, copies]);
 }
 
 /** @param {import("./pages.js").Context} context */
@@ -55,7 +60,7 @@ export function usagePage({ api, signal }) {
   const render = ({ quota, stats, rates }) => [
     ...quotaTiles(quota),
     h("div", { class: "columns" }, rates && rateLimits(rates), stats && totals(stats)),
-    stats && byCollection(stats),
+    stats && byCollection(stats, quota),
     usageByDay(signal, api),
   ];
   const view = live(signal, () => loadUsage(api), render);

@@ -43,10 +43,12 @@ function marked(text, matches) {
  */
 function passage(hit, matches, open) {
   const fact = (/** @type {string} */ name) => shortened(asText(member(hit.payload, name) ?? ""), 300);
-  const file = (fact("file_path") || fact("parent_id") || hit.id).replaceAll("%23", "#");
+  // The node gives a long text this path.
+  const filePath = fact("file_path") === "text_input" ? "" : fact("file_path");
+  const file = (filePath || fact("parent_id") || hit.id).replaceAll("%23", "#");
   const title = fact("title") || file;
   // The lines of a file with pages are those of its extracted text, which nobody can look up.
-  const place = fact("page") ? `Page ${fact("page")}` : fact("line") && `Line ${fact("line")}`;
+  const place = fact("page") ? `Page ${fact("page_label") || fact("page")}` : fact("line") && `Line ${fact("line")}`;
   const source = [title !== file && file, place, fact("heading")].filter(Boolean).join(" · ");
   const text = textOf(hit);
   const isLong = text.length > LONG_CHARACTERS;

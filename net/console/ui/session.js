@@ -51,7 +51,10 @@ export class Identity {
     this.keyId = me?.key_id;
     this.tenant = (me ?? key)?.tenant_id ?? undefined;
     this.permissions = (me ?? key)?.permissions;
-    this.functions = key?.allowed_functions;
+    this.functions = key?.allowed_functions ?? me?.allowed_functions;
+    this.scopes = me?.scopes;
+    /** @type {string[] | undefined} */
+    this.scopePermissions = undefined;
     this.hubIssuesKeys = me?.kind === "hub_key";
     /** Whether tenants are created here, because no HiveHub does it. */
     this.ownsTenants = false;
@@ -64,7 +67,19 @@ export class Identity {
   may(permissionClass, name) {
     if (permissionClass === "O" && this.tenant) return false;
     if (this.functions && !matches(this.functions, name)) return false;
-    return this.permissions?.some((word) => CLASSES[word]?.includes(permissionClass) || matches(FUNCTIONS[word] ?? [], name)) ?? true;
+    if (this.scopes && name === "create_collection") return false;
+    const allow = (/** @type {string[] | undefined} */ words) =>
+      words?.some((word) => CLASSES[word]?.includes(permissionClass) || matches(FUNCTIONS[word] ?? [], name)) ?? true;
+    return allow(this.permissions) && allow(this.scopePermissions);
+  }
+
+  /**
+   * The same credential, with what its scope leaves it in one collection.
+   * @param {string} collection
+   */
+  within(collection) {
+    const scopePermissions = this.scopes?.find((scope) => scope.collection === collection)?.permissions;
+    return /** @type {Identity} */ (Object.assign(Object.create(this), { scopePermissions }));
   }
 }
 

@@ -57,6 +57,7 @@ export async function usageAndBackups(ui, { key, download }) {
   await ui.follow("Usage");
   await ui.showsText(/Points 49 of 200 Collections 1 of 10 .* 50 inserted, 1 deleted/);
   await ui.showsText(/Graph nodes 0 of 70 Graph relationships 0 No limit/);
+  await ui.showsText(/Backups and snapshots take the other [1-9]/);
   assert.equal(await page.getByRole("meter", { name: "Points" }).getAttribute("aria-valuenow"), "25");
 
   await ui.follow("Backups");
@@ -129,6 +130,22 @@ export async function readOnlyUser(ui, { login }) {
   assert.equal(await status(), 200);
   await ui.signOut();
   assert.equal(await status(), 401);
+}
+
+/** The key may write to `notes`, and read `articles`. */
+export async function limitedKeys(ui, { scoped, forMcp }) {
+  const { page } = ui;
+  await ui.signIn(scoped);
+  await ui.showsColumn("Name", ["articles", "notes"]);
+  assert.equal(await page.getByRole("button", { name: "New collection" }).count(), 0);
+  for (const [collection, mayAdd] of [["articles", false], ["notes", true]]) {
+    await ui.open(`#/collections/${collection}/documents`);
+    await ui.showsText(new RegExp(`All collections ${collection} .*No documents yet`));
+    assert.equal((await page.getByRole("button", { name: /Choose/ }).count()) > 0, mayAdd);
+  }
+  await ui.signOut();
+  await ui.signIn(forMcp);
+  await ui.showsText(/This key cannot use the console/);
 }
 
 export async function noLocalUsers(ui) {

@@ -205,3 +205,27 @@ export async function markedWords(ui, { cases }) {
     return all.map(([language, query, text]) => matcher(query, language)(text).map(([start, end]) => text.slice(start, end)));
   }, cases);
 }
+
+/** The model is down, so the upload waits for room until its collection is deleted. */
+export async function uploadIntoDeletedCollection(ui, { many }) {
+  await ui.open("#/collections/docs/documents");
+  await pick(ui, "Choose a folder", many);
+  await ui.showsText(/queue is full/);
+  assert((await fetch(`${ui.url}/collections/docs`, { method: "DELETE" })).ok);
+  await ui.showsText(/2\d not sent/);
+}
+
+export async function filterByFileName(ui) {
+  await ui.open("#/collections/docs/search?text=days");
+  await ui.click("Add condition");
+  await ui.fill("Payload field", "file_path");
+  await ui.choose("Test", "contains the text");
+  await ui.fill("Value", "leave");
+  await ui.submit("Add");
+  await ui.click("Search");
+  await ui.showsResults(["leave"]);
+  await ui.showsText(/Page xii/);
+  await ui.fill("Group by", "parnet_id");
+  await ui.click("Search");
+  await ui.showsText(/has the field "parnet_id" to group by/);
+}

@@ -93,7 +93,7 @@ def encoded(answer: dict[str, object]) -> bytes:
 
 def text_answer(path: str, claimed: str) -> bytes:
     document = extract(path, claimed)
-    optional = {"title": document.title, "warnings": document.warnings}
+    optional = {"title": document.title, "page_labels": document.page_labels, "warnings": document.warnings}
     return encoded({"text": to_markdown(document), "paged": document.paged} | {k: v for k, v in optional.items() if v})
 
 

@@ -88,6 +88,7 @@ class Document:
     def __init__(self, paged: bool = False) -> None:
         self.paged = paged
         self.title = ""
+        self.page_labels: list[str] = []  # As printed, unless each is the page's number.
         self.blocks: list[Block] = []
         self.warnings: list[str] = []
         self.held = 0  # The weight of the file's text, which a reader counts apart from reading it.

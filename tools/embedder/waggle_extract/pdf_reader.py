@@ -22,6 +22,7 @@ from .pdf_text import read_text
 from .scans import page_list, read_scans
 
 STAMP_CHARACTERS_MAX = 200
+LABEL_CHARACTERS_MAX = 16  # The node takes 64 bytes.
 OUTLINED_PATHS_MIN = 100  # Text that was converted to curves.
 GARBLED_SHARE, GARBLED_CHARACTERS_MIN = 0.25, 40
 
@@ -38,6 +39,14 @@ def _outline(pdf: Any) -> dict[int, list[Bookmark]]:
             tops = {raw.PDFDEST_VIEW_XYZ: position[1:2], raw.PDFDEST_VIEW_FITH: position[:1]}.get(mode)
             by_page[page].append(Bookmark(entry.level + 1, title, tops[0] if tops and tops[0] else math.inf))
     return by_page
+
+
+def _labels(pdf: Any) -> list[str]:
+    try:
+        labels = [one_line(pdf.get_page_label(index))[:LABEL_CHARACTERS_MAX] for index in range(len(pdf))]
+    except UnicodeError:
+        return []
+    return labels if any(label not in ("", str(number)) for number, label in enumerate(labels, 1)) else []
 
 
 class _Pages:
@@ -99,7 +108,7 @@ def read_pdf(file: BinaryIO) -> Document:
     if pdf.get_formtype() == raw.FORMTYPE_XFA_FULL:
         document.warnings.append("The PDF is an XFA form, whose content was not read; print it to a new PDF")
     # The process for OCR shares the file's position, so nothing is read from the file after it.
-    outline = _outline(pdf)
+    outline, document.page_labels = _outline(pdf), _labels(pdf)
     scans = read_scans(pages.scanned, lambda number: _picture(pdf, number), pages.lines)
     scans.report(document, has_text=any(pages.lines))
     if pages.partly_garbled:

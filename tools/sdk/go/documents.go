@@ -72,7 +72,10 @@ type DocumentPageOptions struct {
 	Source string
 	Status string
 	// Filter selects by the metadata.
-	Filter       Filter
+	Filter Filter
+	// OrderBy is a member of the metadata.
+	OrderBy      string
+	Descending   bool
 	WithMetadata bool
 }
 
@@ -151,10 +154,13 @@ func (c *Client) PageDocuments(ctx context.Context, collection string, options D
 	if options.Limit != 0 {
 		params.Set("limit", strconv.Itoa(options.Limit))
 	}
-	for name, value := range map[string]string{"cursor": options.Cursor, "source": options.Source, "status": options.Status} {
+	for name, value := range map[string]string{"cursor": options.Cursor, "source": options.Source, "status": options.Status, "order_by": options.OrderBy} {
 		if value != "" {
 			params.Set(name, value)
 		}
+	}
+	if options.Descending {
+		params.Set("direction", "desc")
 	}
 	if options.WithMetadata {
 		params.Set("with_metadata", "true")

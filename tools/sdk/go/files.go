@@ -1,8 +1,13 @@
 package waggle
 
 import (
+	"bytes"
 	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
 	"io"
+	"mime/multipart"
 	"net/http"
 	"net/url"
 )
@@ -30,7 +35,31 @@ func (c *Client) PutFile(ctx context.Context, collection, id string, content io.
 	if next.body, err = contentOf(content); err != nil {
 		return DocumentPut{}, err
 	}
+	if file.Metadata != nil {
+		if err := asForm(&next, file.Metadata); err != nil {
+			return DocumentPut{}, refuse("the metadata cannot be sent: %v", err)
+		}
+	}
 	return read[DocumentPut](c.putWhenThereIsRoom(ctx, collection, next))
+}
+
+// asForm's boundary is not random, because a repeated request id needs the same body.
+func asForm(upload *call, metadata Payload) error {
+	encoded, err := encode(metadata)
+	if err != nil {
+		return err
+	}
+	var body bytes.Buffer
+	form := multipart.NewWriter(&body)
+	err = errors.Join(
+		form.SetBoundary(fmt.Sprintf("%x", sha256.Sum256(upload.body))),
+		form.WriteField("metadata", string(encoded)),
+		form.WriteField("file", string(upload.body)),
+		form.Close(),
+	)
+	upload.body = body.Bytes()
+	upload.header.Set("Content-Type", form.FormDataContentType())
+	return err
 }
 
 func fileTarget(collection, id string, file FileOptions) (string, error) {
@@ -39,9 +68,6 @@ func fileTarget(collection, id string, file FileOptions) (string, error) {
 		return "", err
 	}
 	params := url.Values{}
-	if err := setJSON(params, "metadata", file.Metadata); err != nil {
-		return "", err
-	}
 	if file.Source != "" {
 		params.Set("source", file.Source)
 	}

@@ -50,9 +50,9 @@ std::string json_string(std::string_view text) {
 
 /// The first field of a name counts. One that the node puts into a chunk gets the prefix `source_`.
 std::string metadata_of(const field_list& fields, const reader_options& options) {
-  constexpr std::array<std::string_view, 13> taken = {
-      "content",       "parent_id",     "chunk_index",     "heading",         "page",  "line", "offset", "chunk_hash",
-      "overlap_bytes", "document_hash", "document_source", "document_chunks", "staged"};
+  constexpr auto taken = std::to_array<std::string_view>(
+      {"content", "parent_id", "chunk_index", "heading", "page", "line", "offset", "chunk_hash", "overlap_bytes",
+       "document_hash", "document_source", "document_chunks", "document_next_chunk", "staged"});
   std::string metadata;
   json_writer w(metadata);
   w.begin_object();
@@ -187,22 +187,27 @@ result<document_content> document_loader::read_text(const source_file& file) con
 }
 
 std::string document_loader::metadata_patch(const source_file& file, const document_content& content,
-                                            const std::string& earlier) const {
-  field_list gone;
+                                            const std::string& earlier, const std::string& stored) const {
+  field_list stated_earlier;
   if (extracts(file))
-    gone.emplace_back("title", "");
+    stated_earlier.emplace_back("title", "null");
   else if (auto stated = markdown_fields(content.is_markdown ? earlier : ""))
-    gone = std::move(*stated);
-  for (auto& field : gone) field.second = "null";
-  json_parser own_parser, gone_parser;
+    stated_earlier = std::move(*stated);
+  json_parser own_parser, earlier_parser, stored_parser;
+  const auto kept = stored_parser.parse(stored);
   const auto own = own_parser.parse(content.metadata);
-  const auto removals = gone_parser.parse(metadata_of(gone, reader_options()));
-  if (!own || !removals) return content.metadata;
+  const auto before = earlier_parser.parse(metadata_of(stated_earlier, reader_options()));
+  if (!own || !before) return content.metadata;
   std::string patch;
   json_writer w(patch);
   w.begin_object();
-  for (const auto member : own->as_object()) w.member_raw(member.key, json_value(member.value).to_text());
-  for (const auto member : removals->as_object())
+  for (const auto member : own->as_object()) {
+    const auto value = json_value(member.value).to_text();
+    const auto old = (*before)[member.key];
+    const bool is_lacking = kept && !(*kept)[member.key].present();
+    if (is_lacking || !old.present() || old.to_text() != value) w.member_raw(member.key, value);
+  }
+  for (const auto member : before->as_object())
     if (!(*own)[member.key].present()) w.key(member.key).null();
   w.end_object();
   return patch;
@@ -216,6 +221,7 @@ result<document_content> document_loader::load(const source_file& file, const st
     if (!found) return found.error();
     if (!found->title.empty()) fields.emplace_back("title", json_string(found->title));
     content.warnings = std::move(found->warnings);
+    content.page_labels = std::move(found->page_labels);
     if (found->text.find_first_not_of(" \t\r\n\f") != std::string::npos) content.text = std::move(found->text);
   } else {
     auto read = read_text(file);

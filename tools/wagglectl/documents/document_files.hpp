@@ -46,6 +46,7 @@ struct document_content {
   std::string metadata;
   bool is_markdown = true;
   std::vector<std::string> warnings;
+  std::vector<std::string> page_labels = {};
 };
 
 class document_loader {
@@ -60,10 +61,10 @@ class document_loader {
   result<std::string> hash_of(const source_file& file) const;
   /// `name`: for its `file_path`.
   result<document_content> load(const source_file& file, const std::string& name);
-  /// The merge patch that gives a stored document the metadata of `content`, and takes away what the file gave it when
-  /// its text was `earlier`. Members that were set otherwise stay.
-  std::string metadata_patch(const source_file& file, const document_content& content,
-                             const std::string& earlier) const;
+  /// The merge patch for what the file has changed in its metadata since its text was `earlier`. Other members stay as
+  /// they were patched. `stored`: the metadata of a document that was read otherwise and may lack members, or else "".
+  std::string metadata_patch(const source_file& file, const document_content& content, const std::string& earlier,
+                             const std::string& stored) const;
 
  private:
   result<document_content> read_text(const source_file& file) const;

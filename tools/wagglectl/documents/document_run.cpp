@@ -158,23 +158,42 @@ void document_run::take_file(std::uint32_t file) {
   }
   ++taken_;
   if (with_.dry_run) return count_accepted({file, *id, is_new}, true);
-  const auto inherited = inherited_.find(file);
-  const bool is_renamed = inherited != inherited_.end();
-  const bool may_lose_members = !is_new && !is_renamed && content->is_markdown && known->second.hash != *hash;
-  const auto earlier = may_lose_members ? with_.node.stored_text(*id) : outcome<std::string>(std::string());
-  if (!earlier) return reject(file, earlier.error().message);
-  json_writer w(batch_.emplace_back());
-  w.begin_object().member("id", *id).member("text", content->text);
-  if (is_new || is_renamed)
-    w.member_raw("metadata", with_inherited(content->metadata, is_renamed ? inherited->second : ""));
-  else
-    w.member_raw("metadata_patch", with_.loader.metadata_patch(from, *content, *earlier));
-  w.member("source", source)
-      .member("hash", *hash)
-      .member("syntax", content->is_markdown ? "markdown" : "plain")
-      .end_object();
+  auto item = item_of(file, *id, source, *content);
+  if (!item) return reject(file, item.error().message);
+  batch_.push_back(std::move(*item));
   batch_bytes_ += batch_.back().size();
   in_batch_.push_back({file, *id, is_new, is_same && with_.has_ttl});
+}
+
+outcome<std::string> document_run::item_of(std::uint32_t file, const std::string& id, const std::string& source,
+                                           const document_content& content) {
+  const auto& hash = *hashes_[file];
+  std::string item;
+  json_writer w(item);
+  w.begin_object().member("id", id).member("text", content.text).member("source", source).member("hash", hash);
+  w.member("syntax", content.is_markdown ? "markdown" : "plain");
+  if (!content.page_labels.empty()) w.member("page_labels", content.page_labels);
+  const auto known = with_.known.find(id);
+  const auto inherited = inherited_.find(file);
+  if (const bool is_renamed = inherited != inherited_.end(); is_renamed || known == with_.known.end()) {
+    w.member_raw("metadata", with_inherited(content.metadata, is_renamed ? inherited->second : "")).end_object();
+    return item;
+  }
+  const auto& known_hash = known->second.hash;
+  const bool is_same = known_hash == hash;
+  const auto earlier =
+      content.is_markdown && !is_same ? with_.node.stored_text(id) : outcome<std::string>(content.text);
+  if (!earlier) return earlier.error();
+  // The same text under another hash was read with other options.
+  const bool was_read_alike =
+      is_same || (*earlier != content.text && known_hash.ends_with(hash.substr(content_hash(hash).size())));
+  const auto stored =
+      was_read_alike || !content.is_markdown ? outcome<std::string>(std::string()) : with_.node.stored_metadata(id);
+  if (!stored) return stored.error();
+  w.member_raw("metadata_patch", with_.loader.metadata_patch(with_.files[file], content, *earlier, *stored));
+  // It may have expired, or been deleted, since it was listed.
+  w.member_raw("initial_metadata", content.metadata).end_object();
+  return item;
 }
 
 outcome<std::vector<std::uint32_t>> document_run::survey_files() {

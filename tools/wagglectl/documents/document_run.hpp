@@ -43,6 +43,9 @@ class document_run {
   outcome<void> put_files(bool& stopped_at_limit);
   /// Adds it to the batch, unless it is unchanged, empty or rejected.
   void take_file(std::uint32_t file);
+  /// The file's part of a batch, as JSON.
+  outcome<std::string> item_of(std::uint32_t file, const std::string& id, const std::string& source,
+                               const document_content& content);
   /// Its id; none if the file must not be put.
   std::optional<std::string> claim_id(std::uint32_t file, const std::string& source, const std::string& hash);
   /// Hashes the files, and reads the metadata of renamed ones before any put replaces it. Returns the files' order.

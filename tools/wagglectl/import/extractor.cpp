@@ -85,6 +85,8 @@ result<extracted_text> extractor::extract(const std::string& path) {
   if (const auto paged = (*answer)["paged"]; paged.is_bool() && paged.as_bool()) found.text += '\f';
   if (const auto warnings = (*answer)["warnings"]; warnings.is_array())
     for (const auto warning : warnings.as_array()) found.warnings.emplace_back(text_of(json_value(warning)));
+  if (const auto labels = (*answer)["page_labels"]; labels.is_array())
+    for (const auto label : labels.as_array()) found.page_labels.emplace_back(text_of(json_value(label)));
   return found;
 }
 

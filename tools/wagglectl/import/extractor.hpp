@@ -20,6 +20,7 @@ struct extracted_text {
   std::string title;
   std::string text;  ///< Markdown; each page ends with a form feed
   std::vector<std::string> warnings;
+  std::vector<std::string> page_labels = {};
 };
 
 class extractor {

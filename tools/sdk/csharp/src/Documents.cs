@@ -65,6 +65,11 @@ public sealed record DocumentPageOptions
 
     /// <summary>Selects by the metadata.</summary>
     public JsonObject? Filter { get; init; }
+
+    /// <summary>A member of the metadata.</summary>
+    public string? OrderBy { get; init; }
+    [System.Text.Json.Serialization.JsonIgnore]
+    public bool Descending { get; init; }
     public bool WithMetadata { get; init; }
 }
 

@@ -34,9 +34,22 @@ public sealed partial class WaggleClient
     public async Task<DocumentPut> PutFileAsync(
         string collection, string id, Stream content, PutFileOptions? options = null, string? requestId = null, CancellationToken cancellationToken = default)
     {
-        var target = Wire.WithParams($"{Wire.CollectionPath(collection)}/files/{PathSegment(id)}", Wire.ParamsOf(options ?? new()));
-        var body = await Wire.ContentAsync(content, cancellationToken).ConfigureAwait(false);
-        var call = new Call(HttpMethod.Put, target, body, Wire.RequestIdOrNew(requestId)) { Headers = [new("Content-Type", "application/octet-stream")] };
+        options ??= new();
+        var target = Wire.WithParams($"{Wire.CollectionPath(collection)}/files/{PathSegment(id)}", Wire.ParamsOf(options with { Metadata = null }));
+        var body = await Wire.ContentAsync(content, cancellationToken).ConfigureAwait(false) ?? [];
+        var mediaType = "application/octet-stream";
+        if (options.Metadata is not null)
+        {
+            // The boundary is not random, because a repeated request id needs the same body.
+            using var form = new MultipartFormDataContent(Convert.ToHexString(System.Security.Cryptography.SHA256.HashData(body)))
+            {
+                { new ByteArrayContent(Wire.Encode(options.Metadata)), "metadata" },
+                { new ByteArrayContent(body), "file" },
+            };
+            body = await form.ReadAsByteArrayAsync(cancellationToken).ConfigureAwait(false);
+            mediaType = $"{form.Headers.ContentType}";
+        }
+        var call = new Call(HttpMethod.Put, target, body, Wire.RequestIdOrNew(requestId)) { Headers = [new("Content-Type", mediaType)] };
         return (await PutWhenThereIsRoomAsync(collection, call, cancellationToken).ConfigureAwait(false)).Json<DocumentPut>();
     }
 
@@ -62,6 +75,10 @@ public sealed partial class WaggleClient
     public Task<DocumentPage> PageDocumentsAsync(string collection, DocumentPageOptions? options = null, CancellationToken cancellationToken = default)
     {
         var parameters = Wire.ParamsOf(options ?? new());
+        if (options is { Descending: true })
+        {
+            parameters = parameters.Append(new("direction", "desc"));
+        }
         return ReadAsync<DocumentPage>(Call.Get(Wire.WithParams($"{Wire.CollectionPath(collection)}/documents", parameters)), cancellationToken);
     }
 

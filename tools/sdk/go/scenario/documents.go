@@ -17,6 +17,8 @@ type documentArguments struct {
 	Filter       waggle.Filter
 	Replace      *bool
 	WithMetadata bool `json:"with_metadata"`
+	OrderBy string `json:"order_by"`
+	Descending bool
 	Limit        int
 	Wait         float64
 	PageSize     int    `json:"page_size"`
@@ -34,6 +36,7 @@ func runOnDocuments(ctx context.Context, client *waggle.Client, s step, write []
 	wait := time.Duration(args.Wait * float64(time.Second))
 	paging := waggle.DocumentPageOptions{Cursor: args.Cursor, Limit: args.Limit, Source: args.Source, Status: args.Status}
 	paging.Filter, paging.WithMetadata = args.Filter, args.WithMetadata
+	paging.OrderBy, paging.Descending = args.OrderBy, args.Descending
 	switch s.Op {
 	case "put_document":
 		return documentPut(client.PutDocument(ctx, args.Collection, args.Document, write...))

@@ -112,6 +112,9 @@ pub struct DocumentPageOptions {
     pub status: Option<DocumentStatus>,
     /// Selects by the metadata.
     pub filter: Option<Value>,
+    /// A member of the metadata.
+    pub order_by: Option<String>,
+    pub descending: bool,
     pub with_metadata: bool,
 }
 
@@ -168,6 +171,12 @@ impl Client {
         }
         if let Some(filter) = &options.filter {
             add_param(&mut target, "filter", &filter.to_string());
+        }
+        if let Some(key) = &options.order_by {
+            add_param(&mut target, "order_by", key);
+        }
+        if options.descending {
+            add_param(&mut target, "direction", "desc");
         }
         add_param(&mut target, "with_metadata", &options.with_metadata.to_string());
         self.send(Call::get(target))?.json()

@@ -1,5 +1,6 @@
 //! Files, which the node reads and stores as documents.
 
+use std::hash::{DefaultHasher, Hasher};
 use std::io::Read;
 
 use serde_json::Value;
@@ -41,9 +42,6 @@ impl Write<'_> {
         options: &FileOptions,
     ) -> Result<DocumentPut> {
         let mut target = collection_path(collection, &format!("/files/{}", path_segment(id)?))?;
-        if let Some(metadata) = &options.metadata {
-            add_param(&mut target, "metadata", &metadata.to_string());
-        }
         if let Some(source) = &options.source {
             add_param(&mut target, "source", source);
         }
@@ -52,8 +50,23 @@ impl Write<'_> {
         if let Err(cause) = content.read_to_end(&mut body) {
             return Err(Error::argument(format!("the file {id:?} cannot be read: {cause}")).caused_by(cause));
         }
-        let headers = vec![("content-type".to_owned(), "application/octet-stream".to_owned())];
+        let (body, media_type) = match &options.metadata {
+            Some(metadata) => form_of(metadata, &body),
+            None => (body, "application/octet-stream".to_owned()),
+        };
+        let headers = vec![("content-type".to_owned(), media_type)];
         let call = Call { body, headers, request_id: Some(self.request_id), ..Call::new(Method::PUT, target) };
         self.client.put_when_there_is_room(collection, &call)?.json()
     }
+}
+
+/// The boundary is not random, because a repeated request id needs the same body.
+fn form_of(metadata: &Value, file: &[u8]) -> (Vec<u8>, String) {
+    let mut hasher = DefaultHasher::new();
+    hasher.write(file);
+    let boundary = format!("{:016x}", hasher.finish());
+    let part = |name| format!("--{boundary}\r\nContent-Disposition: form-data; name=\"{name}\"\r\n\r\n");
+    let head = format!("{}{metadata}\r\n{}", part("metadata"), part("file"));
+    let body = [head.as_bytes(), file, format!("\r\n--{boundary}--\r\n").as_bytes()].concat();
+    (body, format!("multipart/form-data; boundary={boundary}"))
 }

@@ -62,6 +62,9 @@ export interface DocumentSelection {
   status?: DocumentStatus;
   /** Selects by the metadata. */
   filter?: Filter;
+  /** A member of the metadata. */
+  orderBy?: string;
+  descending?: boolean;
   withMetadata?: boolean;
 }
 

@@ -1,14 +1,25 @@
 // Documents, which the node embeds in the background, and changing the model of a collection.
+import { createHash } from "node:crypto";
 import { sendBatches, type Items } from "./batches.js";
 import type * as models from "./document-models.js";
 import { RateLimitError, UnavailableError, WaggleError, type ProtocolError } from "./errors.js";
+import { stringifyJson } from "./json.js";
 import type { BatchOptions, BatchResult, ClientOptions, Payload, WriteOptions } from "./models.js";
 import { DEFAULTS, type Call, type RawResponse } from "./transport.js";
 import { bytesOf, collectionPath, encode, pathSegment, read, refuseUnknown, requestIdOrNew, withParams } from "./wire.js";
 
 const BATCH_BYTES_MAX = 1 << 20;
 const POLL_MS = 10_000;
-export const SELECTION_OPTIONS = ["source", "status", "filter", "withMetadata"];
+export const SELECTION_OPTIONS = ["source", "status", "filter", "orderBy", "descending", "withMetadata"];
+
+/** The boundary is not random, because a repeated request id needs the same body. */
+function formOf(metadata: Payload, file: Uint8Array) {
+  const boundary = createHash("sha256").update(file).digest("hex");
+  const part = (name: string) => `--${boundary}\r\nContent-Disposition: form-data; name="${name}"\r\n\r\n`;
+  const head = `${part("metadata")}${stringifyJson(metadata)}\r\n${part("file")}`;
+  const body = Buffer.concat([Buffer.from(head), file, Buffer.from(`\r\n--${boundary}--\r\n`)]);
+  return { body, headers: { "content-type": `multipart/form-data; boundary=${boundary}` } };
+}
 
 interface ReembeddingStep extends models.Reembedding {
   state: string;
@@ -42,12 +53,13 @@ export class Documents {
   async putFile(id: string, content: models.FileContent, options: models.FileOptions): Promise<models.DocumentPut> {
     refuseUnknown(options, ["metadata", "source", "replace", "requestId"]);
     const { metadata, source, replace } = options;
-    const target = withParams(`${this.#path}/files/${pathSegment(id)}`, { metadata, source, replace });
+    const target = withParams(`${this.#path}/files/${pathSegment(id)}`, { source, replace });
     const requestId = requestIdOrNew(options.requestId);
     const body = await bytesOf(content);
     // A string is refused because it could be the file's path as well as its text.
     if (!body) throw new TypeError("content must be bytes, a Blob or a stream; fs.openAsBlob makes one of a path");
-    return this.#put({ method: "PUT", target, body, requestId, headers: { "content-type": "application/octet-stream" } });
+    const sent = metadata ? formOf(metadata, body) : { body, headers: { "content-type": "application/octet-stream" } };
+    return this.#put({ method: "PUT", target, requestId, ...sent });
   }
 
   putAll(documents: Items<models.NewDocument>, options: BatchOptions): Promise<BatchResult> {
@@ -74,8 +86,9 @@ export class Documents {
     options: models.DocumentSelection & { cursor?: string | null; limit?: number },
   ): Promise<models.DocumentPage> {
     refuseUnknown(options, [...SELECTION_OPTIONS, "cursor", "limit"]);
-    const { cursor, limit = 100, source, status, filter, withMetadata } = options;
-    const params = { cursor, limit, source, status, filter, with_metadata: withMetadata };
+    const { cursor, limit = 100, source, status, filter, orderBy, descending, withMetadata } = options;
+    const direction = descending ? "desc" : undefined;
+    const params = { cursor, limit, source, status, filter, order_by: orderBy, direction, with_metadata: withMetadata };
     const target = withParams(`${this.#path}/documents`, params);
     const response = await this.send({ method: "GET", target });
     const page = read<{ documents: models.StoredDocument[]; nextCursor?: string | null }>(response, "documents");

@@ -196,6 +196,8 @@ class Client(_Base):
         source: str | None = None,
         status: DocumentStatus | None = None,
         filter: Filter | None = None,
+        order_by: str | None = None,
+        descending: bool = False,
         with_metadata: bool = False,
     ) -> Iterator[StoredDocument]:
         """Yields all matching documents without their texts, and reads a page at a time."""
@@ -208,6 +210,8 @@ class Client(_Base):
                 source=source,
                 status=status,
                 filter=filter,
+                order_by=order_by,
+                descending=descending,
                 with_metadata=with_metadata,
             )
             yield from page.documents
@@ -324,6 +328,8 @@ class AsyncClient(_Base):
         source: str | None = None,
         status: DocumentStatus | None = None,
         filter: Filter | None = None,
+        order_by: str | None = None,
+        descending: bool = False,
         with_metadata: bool = False,
     ) -> AsyncIterator[StoredDocument]:
         """Yields all matching documents without their texts, and reads a page at a time."""
@@ -336,6 +342,8 @@ class AsyncClient(_Base):
                 source=source,
                 status=status,
                 filter=filter,
+                order_by=order_by,
+                descending=descending,
                 with_metadata=with_metadata,
             )
             for document in page.documents:

@@ -1,5 +1,6 @@
 """Documents, which the node embeds in the background, and changing the model of a collection."""
 
+import hashlib
 import math
 from collections.abc import Iterable
 from dataclasses import dataclass, fields
@@ -132,6 +133,14 @@ def put_document(
     return _put(settings, collection, call)
 
 
+def _form(**parts: bytes) -> tuple[bytes, str]:
+    """The boundary is not random, because a repeated request id needs the same body."""
+    boundary = hashlib.sha256(b"".join(parts.values())).hexdigest()
+    head = f'--{boundary}\r\nContent-Disposition: form-data; name="{{}}"\r\n\r\n'
+    body = b"".join(head.format(name).encode() + part + b"\r\n" for name, part in parts.items())
+    return body + f"--{boundary}--\r\n".encode(), f"multipart/form-data; boundary={boundary}"
+
+
 def put_file(
     settings: Settings,
     collection: str,
@@ -147,10 +156,11 @@ def put_file(
 
     Without `replace`, raises ConflictError if the id has other content.
     """
-    params = {"metadata": metadata, "source": source, "replace": replace}
-    target = with_params(f"{collection_path(collection)}/files/{path_segment(id)}", params)
-    headers = {"content-type": "application/octet-stream"}
-    call = Call("PUT", target, _bytes_of(content), request_id_or_new(request_id), headers=headers)
+    target = with_params(f"{collection_path(collection)}/files/{path_segment(id)}", {"source": source, "replace": replace})
+    body, media_type = _bytes_of(content), "application/octet-stream"
+    if metadata is not None:
+        body, media_type = _form(metadata=encode(metadata), file=body)
+    call = Call("PUT", target, body, request_id_or_new(request_id), headers={"content-type": media_type})
     return _put(settings, collection, call)
 
 
@@ -193,11 +203,14 @@ def page_documents(
     source: str | None = None,
     status: DocumentStatus | None = None,
     filter: Filter | None = None,
+    order_by: str | None = None,
+    descending: bool = False,
     with_metadata: bool = False,
 ) -> Plan[DocumentPage]:
-    """Reads one page of documents, without their texts. `filter` selects by their metadata."""
+    """Reads one page of documents, without their texts. `filter` and `order_by` go by their metadata."""
     selection = {"source": source, "status": status, "filter": filter}
-    params = {"cursor": cursor, "limit": limit, **selection, "with_metadata": with_metadata}
+    order = {"order_by": order_by, "direction": "desc" if descending else None}
+    params = {"cursor": cursor, "limit": limit, **selection, **order, "with_metadata": with_metadata}
     response = yield Call("GET", with_params(f"{collection_path(collection)}/documents", params))
     page = _read(DocumentPage, response)
     return DocumentPage([_read(StoredDocument, response, row) for row in page.documents], page.next_cursor)

@@ -1,9 +1,11 @@
 // Getting and listing documents, and waiting for them.
 #include <algorithm>
 #include <chrono>
+#include <set>
 
 #include "actors/documents/documents.hpp"
 #include "actors/operations/point_reads.hpp"
+#include "actors/versions/chunk_metadata.hpp"
 #include "actors/versions/open_steps.hpp"
 #include "actors/versions/version_plans.hpp"
 #include "storage/payload/filter_builder.hpp"
@@ -105,7 +107,13 @@ class page_merger {
   page_merger(const collection_reader& reader, const std::string& after, const point_page& firsts)
       : reader_(reader), after_(after), firsts_(firsts) {}
 
-  result<document_page> merge(std::vector<std::string>& unpublished, std::size_t limit) {
+  result<document_page> merge(std::vector<std::string>& unpublished, const std::set<std::string>& headless,
+                              std::size_t limit) {
+    for (const auto& id : headless) {
+      const auto whole = read_whole(reader_, id, false);
+      if (!whole && whole.error().code != ec::vector_not_found) return whole.error();
+      if (whole && *whole) by_position_[id + "#0"] = static_cast<const document_summary&>(**whole);
+    }
     for (const auto& first : firsts_.points) {
       auto version = version_in(first.data.payload);
       if (!version) continue;
@@ -170,6 +178,34 @@ class page_merger {
   const point_page& firsts_;
   std::map<std::string, document_summary> by_position_;
 };
+
+/// The documents in the range of a page of first chunks that have only other chunks, because a client deleted theirs.
+reply<std::set<std::string>> find_headless(ops::context& c, const collection_reader& with_views,
+                                           const std::string& after, const point_page& firsts) {
+  std::vector<match_value> listed;
+  listed.reserve(firsts.points.size());
+  for (const auto& first : firsts.points) listed.emplace_back(document_of(first.data.id.str()));
+  const auto schema = with_views.schema();
+  filter_builder builder(schema->filters());
+  builder.range("chunk_index", {.gte = 1}).must_not().is_empty("offset");
+  if (!listed.empty()) builder.match_any("parent_id", listed);
+  const auto accept = builder.build();
+  if (!accept) co_return accept.error();
+  auto searching = c.db.compute(c.scope, [&]() -> result<std::set<std::string>> {
+    std::set<std::string> ids;
+    auto from = after;
+    for (std::size_t at_once = 1;; at_once = 1000) {
+      const auto chunks = shard_view::matching(with_views.views(), &*accept, at_once, from, false);
+      for (const auto& chunk : chunks) {
+        if (!firsts.next_cursor.empty() && chunk.row.id > firsts.next_cursor) return ids;
+        if (is_document_chunk(chunk.row.id, chunk.row.payload)) ids.emplace(document_of(chunk.row.id));
+      }
+      if (chunks.size() < at_once) return ids;
+      from = chunks.back().row.id;
+    }
+  });
+  co_return co_await std::move(searching);
+}
 
 /// Fails the documents of which a client has deleted or overwritten chunks. A count over all of them is halved until it
 /// finds those, and the store has the last word, because they may have been put again meanwhile.
@@ -239,8 +275,10 @@ reply<document_page> list_documents(ops::context& c, const collection_reader& wi
   const auto after_chunks = after.ends_with("#0") ? std::string(document_of(after)) + "#:" : after;
   const auto firsts = co_await ops::list_points(c, with_views, first_chunks, limit, 0, after_chunks, page_bytes, false);
   if (!firsts) co_return firsts.error();
-  auto merging =
-      c.db.read_disk(c.scope, [&] { return page_merger(with_views, after, *firsts).merge(*unpublished, limit); });
+  const auto headless = co_await find_headless(c, with_views, after_chunks, *firsts);
+  if (!headless) co_return headless.error();
+  auto merging = c.db.read_disk(
+      c.scope, [&] { return page_merger(with_views, after, *firsts).merge(*unpublished, *headless, limit); });
   auto page = co_await std::move(merging);
   if (!page) co_return page;
   std::vector<document_summary*> ready;

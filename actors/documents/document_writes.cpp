@@ -301,9 +301,7 @@ reply<void> delete_document(ops::context& c, const std::string& collection, cons
   auto reading = c.db.read_disk(c.scope, [&]() -> result<bool> {
     const auto stored = read_document(**reader, id);
     if (!stored) return stored.error();
-    // Its first chunk may have been deleted by itself.
-    const auto is_chunk = [](const stored_chunk& one) { return !one.hash.empty(); };
-    return !stored->staged.empty() || stored->published().has_value() || std::ranges::any_of(stored->current, is_chunk);
+    return !stored->staged.empty() || stored->published().has_value();
   });
   auto known = co_await std::move(reading);
   if (known && !*known) known = co_await c.db.has_outcome(c.scope);

@@ -25,7 +25,8 @@ struct document_input {
   bool replaces = true;                       ///< else CONFLICT if its id has a point, or a version with another hash
   std::string initial_metadata = {};          ///< what the patch applies to if no document has the id
   std::vector<std::string> page_labels = {};  ///< as printed, from the first page on
-  std::optional<used_numbers> follows = {};   ///< the ids to keep, if they are those of another collection
+  std::optional<std::vector<numbered_chunk>> follows =
+      {};  ///< the ids to keep, if they are those of another collection
 };
 
 struct put_outcome {

@@ -97,7 +97,7 @@ result<void> replacement_plan::add(const std::string& id) {
       has->input.info.source != info.source || has->input.info.metadata != info.metadata ||
       has->input.page_labels.empty() != version->input.page_labels.empty()) {
     version->input.syntax = syntax_of(*version);
-    version->input.follows = numbers_used_by(*wanted);
+    version->input.follows = numbered_chunks(*wanted);
     documents_.push_back(std::move(version->input));
   } else if (held->pending && !held->pending->error.empty()) {
     add_obstacle(group, "the model refuses a part of its text");

@@ -129,12 +129,10 @@ result<new_version> version_drafter::draft(const document_input& input, const st
   const page_members pages{paged, paged && writes_version_2_ && !input.page_labels.empty()};
   if (pages.label) label_pages(version.chunks, input.page_labels);
   if (auto valid = check_metadata(input.info.metadata, pages); !valid) return valid.error();
-  std::vector<chunk_identity> identities;
-  identities.reserve(version.chunks.size());
-  for (const auto& chunk : version.chunks) identities.emplace_back(chunk.content, chunk.heading);
   version.info.numbering = {};
   if (writes_version_2_)
-    version.info.numbering = number_chunks(identities, input.follows ? *input.follows : numbers_used_by(stored));
+    version.info.numbering =
+        number_chunks(identities_of(version.chunks), input.follows ? *input.follows : numbered_chunks(stored));
   reuse_vectors(version.chunks, stored.current);
   reuse_vectors(version.chunks, stored.staged);
   return version;

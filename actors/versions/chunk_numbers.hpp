@@ -9,40 +9,33 @@
 
 namespace waggle::documents {
 
-/// Neighbouring chunks whose numbers count up.
-struct number_run {
-  std::uint64_t first = 0, count = 0;
-};
-
-/// As constructed, it numbers the chunks by their places, and gives an only chunk the document's id.
-struct chunk_numbering {
-  std::vector<number_run> runs = {};
-  std::uint64_t next = 0;  ///< the document has used no number from here on; 0: none beyond its chunks' places
-};
-
 /// What makes a chunk of one version the same as a chunk of another.
 struct chunk_identity {
-  std::size_t text = 0, heading = 0;  ///< hashes
+  std::uint64_t text = 0, heading = 0;  ///< hashes
 
   chunk_identity(std::string_view content, std::string_view heading_path);
 };
 
-/// What a new version has to know of the one that it replaces.
-struct used_numbers {
-  struct chunk {
-    chunk_identity identity;
-    std::uint64_t number = 0;
-  };
-  std::vector<chunk> chunks = {};
-  std::uint64_t next = 0;
+struct numbered_chunk {
+  chunk_identity identity;
+  std::optional<std::uint64_t> number;  ///< none if it has the document's id
 
-  /// Ignores a chunk that has the document's own id.
-  void add(std::string_view id, chunk_identity identity);
+  numbered_chunk(std::string_view id, chunk_identity of_text);
 };
 
-/// A chunk gets the number of an earlier one with its text, or else one that no text has had.
-chunk_numbering number_chunks(std::span<const chunk_identity> chunks, const used_numbers& earlier);
-/// By their places if the numbering, which a backup may have brought, does not fit so many chunks.
-std::vector<std::string> chunk_ids(const std::string& document, const chunk_numbering& numbering, std::size_t chunks);
+/// Neighbouring chunks whose numbers count up.
+struct number_run {
+  std::uint64_t index = 0, first = 0, count = 0;
+};
+
+/// None for a first version, whose chunks are numbered by their places. In a later one, a chunk outside these runs has
+/// the number that its identity gives. An only chunk without a run has the document's id.
+using chunk_numbering = std::optional<std::vector<number_run>>;
+
+/// A chunk keeps the number of an earlier one with its text.
+chunk_numbering number_chunks(std::span<const chunk_identity> chunks, std::span<const numbered_chunk> earlier);
+/// They differ, whatever numbering a backup has brought.
+std::vector<std::string> chunk_ids(const std::string& document, const chunk_numbering& numbering,
+                                   std::span<const chunk_identity> chunks);
 
 }  // namespace waggle::documents

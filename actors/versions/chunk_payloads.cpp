@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <tuple>
 
 #include "base/text_out.hpp"
 #include "base/work_limit.hpp"
@@ -60,25 +59,23 @@ void write_manifest(json_writer& w, const pending_manifest& manifest) {
   w.end_array();
   if (!manifest.error.empty()) w.member("error", manifest.error);
   if (!manifest.replaces.empty()) w.member("replaces", manifest.replaces);
-  const auto& numbering = manifest.info.numbering;
-  if (numbering.next == 0) return;
-  w.member("next", numbering.next).key("numbers").begin_array();
-  for (const auto& run : numbering.runs) w.begin_array().value(run.first).value(run.count).end_array();
+  if (!manifest.info.numbering) return;
+  w.key("numbers").begin_array();
+  for (const auto& run : *manifest.info.numbering)
+    w.begin_array().value(run.index).value(run.first).value(run.count).end_array();
   w.end_array();
 }
 
-/// Each is a list of so many numbers.
-template <class Run, std::size_t Members>
+template <class Run>
 std::vector<Run> runs_in(json_value list) {
   std::vector<Run> runs;
   if (!list.is_array()) return runs;
   for (const auto element : list.as_array()) {
     const json_value run(element);
-    if (!run.is_array() || run.size() != Members) continue;
-    std::array<std::uint64_t, Members> numbers{};
-    auto* next = numbers.data();
-    for (const auto number : run.as_array()) *next++ = number_in(json_value(number));
-    runs.push_back(std::apply([](auto... members) { return Run{members...}; }, numbers));
+    if (!run.is_array() || run.size() != 3) continue;
+    std::vector<std::uint64_t> numbers;
+    for (const auto number : run.as_array()) numbers.push_back(number_in(json_value(number)));
+    runs.push_back({numbers[0], numbers[1], numbers[2]});
   }
   return runs;
 }
@@ -102,10 +99,9 @@ chunk_draft stored_chunk::draft() const {
 }
 
 bool is_chunk_member(std::string_view name, page_members pages) {
-  constexpr std::array<std::string_view, 13> names = {
-      "content",         "parent_id",           "chunk_index",   "heading",       "line",
-      "offset",          "chunk_hash",          "overlap_bytes", "document_hash", "document_source",
-      "document_chunks", "document_next_chunk", "staged"};
+  constexpr std::array<std::string_view, 12> names = {
+      "content",       "parent_id",     "chunk_index",     "heading",         "line",  "offset", "chunk_hash",
+      "overlap_bytes", "document_hash", "document_source", "document_chunks", "staged"};
   return std::ranges::find(names, name) != names.end() || name == chunk_context_member ||
          (pages.number && name == "page") || (pages.label && name == "page_label");
 }
@@ -145,6 +141,13 @@ std::vector<std::string> page_labels_of(std::span<const chunk_draft> chunks) {
   return labels;
 }
 
+std::vector<chunk_identity> identities_of(std::span<const chunk_draft> chunks) {
+  std::vector<chunk_identity> identities;
+  identities.reserve(chunks.size());
+  for (const auto& chunk : chunks) identities.emplace_back(chunk.content, chunk.heading);
+  return identities;
+}
+
 std::string staged_id(const std::string& document, std::size_t index) {
   return document + "#0" + std::to_string(index + 1);
 }
@@ -173,7 +176,6 @@ std::vector<std::string> payloads_of(const std::string& document, const version_
     if (!chunk.hash.empty()) w.member("chunk_hash", chunk.hash);
     if (index == 0) {
       w.member("document_hash", info.hash).member("document_chunks", chunks.size());
-      if (info.numbering.next != 0) w.member("document_next_chunk", info.numbering.next);
       if (!info.source.empty()) w.member("document_source", info.source);
       if (chunks.size() > 1) w.member("overlap_bytes", 0);  // for the routes that join a text's chunks
     }
@@ -203,27 +205,29 @@ std::optional<pending_manifest> manifest_in(std::string_view payload) {
   const auto staged = stored["staged"];
   if (number_in(staged["chunks"]) == 0) return std::nullopt;
   const bool paged = staged["paged"].is_bool() && staged["paged"].as_bool();
-  return pending_manifest{{text_in(staged["hash"]),
-                           text_in(staged["source"]),
-                           metadata_in(stored),
-                           {runs_in<number_run, 2>(staged["numbers"]), number_in(staged["next"])}},
-                          number_in(staged["chunks"]),
-                          text_in(staged["digest"]),
-                          paged,
-                          runs_in<kept_run, 3>(staged["kept"]),
-                          text_in(staged["error"]),
-                          text_in(staged["replaces"])};
+  return pending_manifest{
+      {text_in(staged["hash"]), text_in(staged["source"]), metadata_in(stored),
+       staged["numbers"].is_array() ? chunk_numbering(runs_in<number_run>(staged["numbers"])) : std::nullopt},
+      number_in(staged["chunks"]),
+      text_in(staged["digest"]),
+      paged,
+      runs_in<kept_run>(staged["kept"]),
+      text_in(staged["error"]),
+      text_in(staged["replaces"])};
 }
 
 std::optional<published_version> version_in(std::string_view payload) {
   thread_local json_parser parser;
   const auto stored = parse_payload(parser, payload);
   if (!stored["document_hash"].is_string()) return std::nullopt;
-  return published_version{{text_in(stored["document_hash"]),
-                            text_in(stored["document_source"]),
-                            metadata_in(stored),
-                            {.next = number_in(stored["document_next_chunk"])}},
+  return published_version{{text_in(stored["document_hash"]), text_in(stored["document_source"]), metadata_in(stored)},
                            number_in(stored["document_chunks"])};
+}
+
+std::string metadata_of_chunk(std::string_view payload) {
+  json_parser parser;
+  const auto stored = parse_payload(parser, payload);
+  return stored.is_object() ? metadata_in(stored) : "{}";
 }
 
 }  // namespace waggle::documents

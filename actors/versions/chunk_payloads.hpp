@@ -18,9 +18,8 @@ namespace waggle::documents {
 /// What a version has beside its text.
 struct version_info {
   std::string hash, source;
-  std::string metadata;  ///< a compact JSON object, or ""
-  /// A published version's has only `next`, because the ids of its points show the rest.
-  chunk_numbering numbering = {};
+  std::string metadata;            ///< a compact JSON object, or ""
+  chunk_numbering numbering = {};  ///< until it is published, when the ids of its points show it
 };
 
 struct chunk_draft : document_chunk {
@@ -71,6 +70,8 @@ void label_pages(std::span<chunk_draft> chunks, std::span<const std::string> lab
 /// Those of the pages on which a chunk begins, and "" for the others.
 std::vector<std::string> page_labels_of(std::span<const chunk_draft> chunks);
 
+std::vector<chunk_identity> identities_of(std::span<const chunk_draft> chunks);
+
 /// The leading zero keeps it apart from `chunk_ids`.
 std::string staged_id(const std::string& document, std::size_t index);
 /// The staged chunk that has the manifest. It waits until the version is published.
@@ -90,5 +91,7 @@ struct published_version {
 };
 /// None unless the payload is that of a document's first chunk.
 std::optional<published_version> version_in(std::string_view payload);
+/// Of any chunk, as a compact JSON object.
+std::string metadata_of_chunk(std::string_view payload);
 
 }  // namespace waggle::documents

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "actors/data/collection_reader.hpp"
+#include "actors/versions/chunk_metadata.hpp"
 #include "base/limits.hpp"
 #include "storage/apply/lost_points.hpp"
 #include "storage/apply/staged_chunks.hpp"
@@ -69,7 +70,11 @@ bool is_head(std::string_view id) { return id.ends_with("#00"); }
 }  // namespace
 
 std::optional<published_version> stored_document::published() const {
-  return current.empty() ? std::nullopt : version_in(current.front().data.payload);
+  if (auto version = current.empty() ? std::nullopt : version_in(current.front().data.payload)) return version;
+  for (const auto& chunk : current)
+    if (chunk.index > 0 && is_document_chunk(chunk.data.id.str(), chunk.data.payload))
+      return published_version{{"", "", metadata_of_chunk(chunk.data.payload)}, 0};
+  return std::nullopt;
 }
 
 result<stored_document> read_document(const collection_reader& reader, const std::string& id) {

@@ -23,7 +23,8 @@ struct stored_document {
   std::vector<stored_chunk> staged;
   std::optional<pending_manifest> pending;  ///< none without a valid head
 
-  /// None unless `current` is a document.
+  /// None unless `current` is a document. One whose first chunk is gone has its metadata, but no hash, source or count
+  /// of chunks.
   std::optional<published_version> published() const;
 };
 

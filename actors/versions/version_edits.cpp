@@ -61,7 +61,7 @@ std::vector<point> pending_points(const stored_document& stored) {
     return points;
   }
   const auto& info = stored.pending.value().info;
-  auto ids = chunk_ids(stored.id, info.numbering, chunks.size());
+  auto ids = chunk_ids(stored.id, info.numbering, identities_of(chunks));
   for (auto& payload : payloads_of(stored.id, info, chunks))
     points.push_back(point_of(std::move(ids[points.size()]), std::move(payload), nullptr, 0));
   return points;

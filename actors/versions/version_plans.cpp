@@ -44,7 +44,7 @@ document_op change_to(const stored_document& stored, std::vector<point> wanted, 
 
 document_op publish(const stored_document& stored, const version_info& info, std::span<const chunk_draft> chunks,
                     bool expires) {
-  auto ids = chunk_ids(stored.id, info.numbering, chunks.size());
+  auto ids = chunk_ids(stored.id, info.numbering, identities_of(chunks));
   auto payloads = payloads_of(stored.id, info, chunks);
   std::vector<point> points;
   points.reserve(chunks.size());
@@ -243,20 +243,17 @@ std::vector<chunk_draft> pending_chunks(const stored_document& stored) {
   return chunks;
 }
 
-used_numbers numbers_used_by(const stored_document& stored) {
-  used_numbers used;
-  if (const auto published = stored.published()) used.next = published->info.numbering.next;
+std::vector<numbered_chunk> numbered_chunks(const stored_document& stored) {
+  std::vector<numbered_chunk> numbered;
   for (const auto& chunk : stored.current)
     if (const auto& id = chunk.data.id.str(); is_document_chunk(id, chunk.data.payload))
-      used.add(id, {chunk.content, chunk.heading});
+      numbered.emplace_back(id, chunk_identity(chunk.content, chunk.heading));
   // No reader has seen the numbers of a pending version, unless it has taken them from one that is gone.
-  if (used.next != 0 || !stored.pending) return used;
-  const auto& numbering = stored.pending->info.numbering;
-  used.next = numbering.next;
-  const auto chunks = numbering.next == 0 ? std::vector<chunk_draft>() : pending_chunks(stored);
-  const auto ids = chunk_ids(stored.id, numbering, chunks.size());
-  for (std::size_t i = 0; i < chunks.size(); ++i) used.add(ids[i], {chunks[i].content, chunks[i].heading});
-  return used;
+  if (!numbered.empty() || !stored.pending || !stored.pending->info.numbering) return numbered;
+  const auto identities = identities_of(pending_chunks(stored));
+  for (const auto& id : chunk_ids(stored.id, stored.pending->info.numbering, identities))
+    numbered.emplace_back(id, identities[numbered.size()]);
+  return numbered;
 }
 
 std::vector<const stored_chunk*> waiting_chunks(const stored_document& stored) {

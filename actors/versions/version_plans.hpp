@@ -36,8 +36,8 @@ document_op plan_put(const stored_document& stored, const new_version& version, 
 
 /// The chunks of the pending version, in order. Empty if some that it keeps have been changed or deleted.
 std::vector<chunk_draft> pending_chunks(const stored_document& stored);
-/// The numbers that its next version must respect.
-used_numbers numbers_used_by(const stored_document& stored);
+/// The chunks whose ids its next version keeps.
+std::vector<numbered_chunk> numbered_chunks(const stored_document& stored);
 /// The staged chunks that need the model. The head is the last.
 std::vector<const stored_chunk*> waiting_chunks(const stored_document& stored);
 /// Whether a point was written under the document's id while its pending version waited.

@@ -47,6 +47,8 @@ result<document_listing> read_listing(const http_request& http) {
   if (direction && !key) return failure::validation("direction", "needs `order_by`");
   if (direction && direction != "asc" && direction != "desc")
     return failure::validation("direction", "must be asc or desc");
+  if (!key && after->starts_with(ordered_page::cursor_mark))
+    return failure::validation("cursor", "is of an ordered listing; repeat its `order_by` and `direction`");
   if (!key) return asked;
   auto order = ordered_page::begin(*key, direction == "desc", asked.page.limit, *after);
   if (!order) return order.error();

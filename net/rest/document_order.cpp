@@ -25,24 +25,33 @@ ordered_page::place ordered_page::place_of(json_value value, std::string id) {
   return made;
 }
 
+ordered_page::ordered_page(std::string_view key, payload_path path, bool descending, std::size_t limit)
+    : order_(cursor_mark + std::string(key) + (descending ? '>' : '<')),
+      path_(std::move(path)),
+      is_by_id_(key == "id"),
+      limit_(limit),
+      first_(precedes{descending}) {}
+
 result<ordered_page> ordered_page::begin(std::string_view key, bool descending, std::size_t limit,
                                          std::string_view cursor) {
   auto path = payload_path::parse(key, "order_by");
   if (!path) return path.error();
-  ordered_page page(std::move(*path), descending, limit);
+  ordered_page page(key, std::move(*path), descending, limit);
   if (cursor.empty()) return page;
   json_parser parser;
-  const auto last = parser.parse(cursor);
+  const auto last = parser.parse(cursor.starts_with(page.order_) ? cursor.substr(page.order_.size()) : "");
   if (!last || !(*last)["id"].is_string())
-    return failure::validation("cursor", "is not a `next_cursor` of this route with `order_by`");
+    return failure::validation("cursor", "is not a `next_cursor` of this `order_by` and `direction`");
   page.after_ = place_of((*last)["value"], std::string((*last)["id"].as_string()));
   return page;
 }
 
 void ordered_page::offer(documents::document_summary one) {
   thread_local json_parser parser;
+  std::string id;
+  if (is_by_id_) json_writer(id).begin_object().member("id", one.id).end_object();
   json_value value;
-  if (const auto metadata = parser.parse(one.info.metadata))
+  if (const auto metadata = parser.parse(is_by_id_ ? id : one.info.metadata))
     path_.any(*metadata, [&value](const json_value& found) {
       value = found;
       return true;
@@ -61,6 +70,7 @@ documents::document_page ordered_page::finish() && {
   if (has_more_) {
     const auto& last = first_.rbegin()->first;
     json_writer(page.next).begin_object().member_raw("value", last.json).member("id", last.id).end_object();
+    page.next.insert(0, order_);
   }
   for (auto& [at, one] : first_) page.documents.push_back(std::move(one));
   return page;

@@ -17,6 +17,9 @@ class ordered_page {
   /// `cursor`: "" or the `next` of the page before.
   static result<ordered_page> begin(std::string_view key, bool descending, std::size_t limit, std::string_view cursor);
 
+  /// No id begins so, and with that no cursor of a listing by ids.
+  static constexpr char cursor_mark = '\n';
+
   void offer(documents::document_summary one);
   /// Of the metadata that it holds.
   std::size_t bytes() const { return bytes_; }
@@ -35,11 +38,12 @@ class ordered_page {
     bool operator()(const place& a, const place& b) const;
   };
 
-  ordered_page(payload_path path, bool descending, std::size_t limit)
-      : path_(std::move(path)), limit_(limit), first_(precedes{descending}) {}
+  ordered_page(std::string_view key, payload_path path, bool descending, std::size_t limit);
   static place place_of(json_value value, std::string id);
 
+  std::string order_;  ///< the key and the direction, with which its cursors begin
   payload_path path_;
+  bool is_by_id_;
   std::size_t limit_, bytes_ = 0;
   std::optional<place> after_;
   std::map<place, documents::document_summary, precedes> first_;

@@ -188,7 +188,10 @@ def test_local_keys_see_only_their_pages(make_node):
     assert browse("account.pagesOfKeys", world.node, keys=keys) == [pages for _, pages in cases]
     browse("account.readOnlyUser", world.node, login=world.user("annie", roles=["ReadOnly"]))
     world.root().ok("POST", "/collections", {"name": "notes"})
-    scopes = [{"collection": "articles", "permissions": ["read"]}, {"collection": "notes", "permissions": ["read", "write"]}]
+    scopes = [
+        {"collection": "articles", "permissions": ["read"]},
+        {"collection": "notes", "permissions": ["read", "write"]},
+    ]
     scoped, for_mcp = world.key(permissions=["READ_WRITE"], scopes=scopes), world.key(permissions=["MCP"])
     browse("account.limitedKeys", world.node, scoped=scoped["api_key"], forMcp=for_mcp["api_key"])
 

@@ -1,5 +1,6 @@
 """A chunk keeps its id while its text stays, and no other text gets that id."""
 
+import functools
 import json
 import random
 
@@ -11,6 +12,20 @@ from node import REPOSITORY
 
 def sections(*names):
     return "".join(f"# {name}\n\nAll about {name}.\n\n" for name in names)
+
+
+def new_id(name):
+    """Of a section that an edit has added, by the formula of docs/internals/formats/documents.md."""
+
+    def fnv1a(text):
+        return functools.reduce(lambda h, byte: (h ^ byte) * 0x100000001B3 % 2**64, text.encode(), 0xCBF29CE484222325)
+
+    def fmix64(h):
+        for factor in (0xFF51AFD7ED558CCD, 0xC4CEB9FE1A85EC53):
+            h = (h ^ h >> 33) * factor % 2**64
+        return h ^ h >> 33
+
+    return f"d#{10**7 + fmix64((fnv1a(sections(name).strip()) + fmix64(fnv1a(name))) % 2**64) % (9 * 10**7)}"
 
 
 def ids_by_heading(docs, id_="d"):
@@ -30,7 +45,7 @@ def test_a_new_first_section_moves_no_citation(library):
     assert ids_by_heading(library) == {"wax": "d#0", "comb": "d#1", "honey": "d#2"}
     text = sections("queens", "wax", "honey")
     library.put("d", text)
-    assert ids_by_heading(library) == {"queens": "d#3", "wax": "d#0", "honey": "d#2"}
+    assert ids_by_heading(library) == {"queens": new_id("queens"), "wax": "d#0", "honey": "d#2"}
     assert library.client.get(f"{library.path}/vectors/d%231").status == 404
     assert library.get("d")["text"] == text
     assert library.client.ok("GET", f"{library.path}/vectors/d")["payload"]["content"] == text
@@ -38,7 +53,7 @@ def test_a_new_first_section_moves_no_citation(library):
 
     body = {"text": "wax", "mode": "keyword", "window": 2}
     (hit,) = library.client.ok("POST", f"{library.path}/query", body)["results"]
-    assert ([one["id"] for one in hit["before"]], [one["id"] for one in hit["after"]]) == (["d#3"], ["d#2"])
+    assert ([one["id"] for one in hit["before"]], [one["id"] for one in hit["after"]]) == ([new_id("queens")], ["d#2"])
 
 
 def test_no_id_ever_names_two_texts(library):
@@ -76,7 +91,43 @@ def test_ids_survive_a_restart_and_a_version_that_lost_its_readers(node, docs, m
     node.restart()
     model.resume()
     now = ids_by_heading(Library(node.client()))
-    assert now["comb"] == "d#1" and now["drones"] not in ("d#0", "d#1")
+    assert now == {"drones": new_id("drones"), "comb": "d#1"}
+
+
+def test_many_equal_chunks_get_different_ids(library):
+    library.put("d", sections("wax", "comb"))
+    text = sections(*["queens"] * 300)
+    library.put("d", text)
+    library.wait()
+    assert (library.get("d")["chunks"], library.get("d")["text"]) == (300, text)
+    assert not library.put("d", text)["changed"]
+
+
+def test_a_restore_gives_no_id_to_another_text(library):
+    library.put("d", sections("wax", "comb"))
+    library.wait()
+    snapshot = library.client.ok("POST", f"{library.path}/snapshot", {})["id"]
+    library.put("d", sections("wax", "comb", "honey"))
+    before = ids_by_heading(library)
+    library.client.ok("POST", f"{library.path}/snapshots/{snapshot}/restore", {})
+    library.put("d", sections("queens", "wax", "comb", "honey"))
+    assert ids_by_heading(library) == before | {"queens": new_id("queens")}
+
+
+def test_a_document_without_its_first_chunks_has_failed_and_keeps_its_readers(library):
+    for id_ in "abcde":
+        library.put(id_, sections("wax", "comb", "honey"), metadata={"readers": ["ada", "bob"]})
+    library.wait()
+    for chunk in ("b%230", "d%230", "d%231", "e%230"):
+        library.client.ok("DELETE", f"{library.path}/vectors/{chunk}")
+    for limit in (1, 2, 100):
+        listed = [(one["id"], one["status"]) for one in library.list(limit=limit)]
+        assert listed == [(id_, "failed" if id_ in "bde" else "ready") for id_ in "abcde"]
+    patched = library.client.ok("PATCH", library.url("d"), {"metadata": {"readers": ["ada"]}})
+    assert (patched["status"], patched["metadata"]) == ("failed", {"readers": ["ada"]})
+    library.put("d", sections("wax", "comb", "honey"))
+    assert ids_by_heading(library) == {"wax": new_id("wax"), "comb": new_id("comb"), "honey": "d#2"}
+    assert (library.get("d")["status"], library.get("d")["metadata"]) == ("ready", {"readers": ["ada"]})
 
 
 def test_ids_survive_a_change_of_the_model(node):
@@ -84,9 +135,9 @@ def test_ids_survive_a_change_of_the_model(node):
     docs.put("d", sections("wax", "comb", "honey"))
     docs.put("d", sections("queens", "wax", "honey"))
     docs.reembed("small")
-    assert ids_by_heading(docs) == {"queens": "d#3", "wax": "d#0", "honey": "d#2"}
+    assert ids_by_heading(docs) == {"queens": new_id("queens"), "wax": "d#0", "honey": "d#2"}
     docs.put("d", sections("queens", "drones"))
-    assert ids_by_heading(docs) == {"queens": "d#3", "drones": "d#4"}
+    assert ids_by_heading(docs) == {"queens": new_id("queens"), "drones": new_id("drones")}
 
 
 def test_a_listing_has_a_document_once_though_its_first_chunk_changes(library):

@@ -27,7 +27,9 @@ def test_pages_follow_the_order(node, key, direction):
     oracle.executemany("INSERT INTO documents VALUES (?, ?)", [(d["id"], json.dumps(d["metadata"])) for d in documents])
     value = f"json_extract(metadata, '$.{key}')"
     value = f"julianday({value})" if key == "dates.saved" else f"{value} COLLATE NOCASE"
-    expected = [id_ for (id_,) in oracle.execute(f"SELECT id FROM documents ORDER BY {value} {direction} NULLS LAST, id")]
+    expected = [
+        id_ for (id_,) in oracle.execute(f"SELECT id FROM documents ORDER BY {value} {direction} NULLS LAST, id")
+    ]
     oracle.close()
     assert [one["id"] for one in docs.list(f"order_by={key}&direction={direction}", limit=170)] == expected
 
@@ -41,12 +43,20 @@ def test_a_pending_version_has_its_new_place(docs, model):
     docs.put("new", "Honey.", metadata={"n": 1.5}, source="s0")
     assert [one["id"] for one in docs.list("order_by=n", limit=2)] == ["d1", "new", "d2", "d3", "d0"]
     assert [one["id"] for one in docs.list("order_by=n&source=s0", limit=2)] == ["new", "d2", "d0"]
+    assert [one["id"] for one in docs.list("order_by=id&direction=desc", limit=2)] == ["new", "d3", "d2", "d1", "d0"]
+    cursor = docs.client.ok("GET", f"{docs.path}/documents?order_by=n&limit=1")["next_cursor"]
+    for other in ("", "order_by=m", "order_by=n&direction=desc"):
+        assert docs.client.get(f"{docs.path}/documents?cursor={cursor}&{other}").json()["details"]["field"] == "cursor"
 
 
 @pytest.mark.parametrize(
     ("query", "field"),
-    [("order_by=", "order_by"), ("direction=desc", "direction"), ("order_by=n&direction=down", "direction"),
-     ("order_by=n&cursor=ZDE", "cursor")],
+    [
+        ("order_by=", "order_by"),
+        ("direction=desc", "direction"),
+        ("order_by=n&direction=down", "direction"),
+        ("order_by=n&cursor=ZDE", "cursor"),
+    ],
 )
 def test_a_wrong_order_is_refused(docs, query, field):
     refused = docs.client.get(f"{docs.path}/documents?{query}")

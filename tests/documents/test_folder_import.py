@@ -126,6 +126,16 @@ def test_a_patch_outlives_the_front_matter_until_the_file_changes_that_member(fi
     assert metadata_after("acl: [eve]", "Ants march.") == {"acl": ["eve"]}
 
 
+def test_a_sync_repairs_a_document_without_its_first_chunk(files):
+    files.fill("notes", 1)
+    files.sync("notes")
+    files.docs.client.ok("PATCH", files.docs.url("notes/0.md"), {"metadata": {"acl": ["ann"]}})
+    files.docs.client.ok("DELETE", f"{files.docs.path}/vectors/notes%2F0.md%230")
+    assert files.sync("notes") == [0, 1, 0, 0]
+    assert files.docs.texts() == files.on_disk("notes")
+    assert all(chunk["payload"]["acl"] == ["ann"] for chunk in files.docs.points())
+
+
 def test_wider_options_bring_the_members_that_a_document_lacks(files):
     files.write("notes/a.md", "---\nkind: a\nteam: b\n---\nBees dance.")
     files.run("notes", "--payload-fields", "kind")

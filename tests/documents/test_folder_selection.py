@@ -162,9 +162,13 @@ def test_a_form_brings_the_file_and_its_metadata(files):
     files.load("a.md", "Wax.")
 
     def put(parts, query=""):
-        body = "".join(f'--b\r\nContent-Disposition: form-data; name="{name}"\r\n\r\n{part}\r\n' for name, part in parts)
+        body = "".join(
+            f'--b\r\nContent-Disposition: form-data; name="{name}"\r\n\r\n{part}\r\n' for name, part in parts
+        )
         form = {"Content-Type": "multipart/form-data; boundary=b"}
-        return files.client.put(f"/collections/{files.collection}/files/b.md{query}", f"{body}--b--".encode(), headers=form)
+        return files.client.put(
+            f"/collections/{files.collection}/files/b.md{query}", f"{body}--b--".encode(), headers=form
+        )
 
     file, metadata = ("file", "Comb."), ("metadata", '{"team": "field"}')
     for refused, member in [

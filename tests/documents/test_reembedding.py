@@ -122,8 +122,7 @@ def test_documents_are_cut_as_if_they_were_put(node, model, first):
     docs.reembed("large")
 
     def state(library):
-        chunks = [(hit["payload"] | {"document_next_chunk": 0}, hit["vector"]) for hit in library.points()]
-        return library.list(), chunks
+        return library.list(), [(hit["payload"], hit["vector"]) for hit in library.points()]
 
     assert state(docs) == state(oracle)
     assert all(cited.get(id_, text) == text for id_, text in texts_by_id().items())

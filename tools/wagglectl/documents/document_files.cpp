@@ -52,7 +52,7 @@ std::string json_string(std::string_view text) {
 std::string metadata_of(const field_list& fields, const reader_options& options) {
   constexpr auto taken = std::to_array<std::string_view>(
       {"content", "parent_id", "chunk_index", "heading", "page", "line", "offset", "chunk_hash", "overlap_bytes",
-       "document_hash", "document_source", "document_chunks", "document_next_chunk", "staged"});
+       "document_hash", "document_source", "document_chunks", "staged"});
   std::string metadata;
   json_writer w(metadata);
   w.begin_object();

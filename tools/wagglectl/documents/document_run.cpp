@@ -110,7 +110,8 @@ std::optional<std::string> document_run::claim_id(std::uint32_t file, const std:
     return std::nullopt;
   }
   const auto known = with_.known.find(id);
-  if (known == with_.known.end() || known->second.source == source ||
+  // One that has lost its first chunk has no hash, and does not say where it came from.
+  if (known == with_.known.end() || known->second.source == source || known->second.hash.empty() ||
       content_hash(known->second.hash) == content_hash(hash) || options.overwrite)
     return id;
   const auto& other = known->second.source;
@@ -153,7 +154,7 @@ void document_run::take_file(std::uint32_t file) {
   if (content->text.empty()) {
     if (!is_new && known->second.source == source) emptied_.insert(*id);
     return warn(file, options.sync
-                          ? "the document is empty and is left out"
+                          ? "the document is empty and is left out; an earlier version of it is removed"
                           : "the document is empty and is left out; an earlier version of it stays in the collection");
   }
   ++taken_;

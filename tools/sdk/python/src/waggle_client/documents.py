@@ -156,7 +156,9 @@ def put_file(
 
     Without `replace`, raises ConflictError if the id has other content.
     """
-    target = with_params(f"{collection_path(collection)}/files/{path_segment(id)}", {"source": source, "replace": replace})
+    target = with_params(
+        f"{collection_path(collection)}/files/{path_segment(id)}", {"source": source, "replace": replace}
+    )
     body, media_type = _bytes_of(content), "application/octet-stream"
     if metadata is not None:
         body, media_type = _form(metadata=encode(metadata), file=body)

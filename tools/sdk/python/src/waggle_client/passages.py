@@ -11,7 +11,7 @@ from .models import Hit, Payload
 from .wire import without_none
 
 # The text, and the members that are for the node's own use.
-_NOT_METADATA = {"content", "chunk_hash", "document_chunks", "document_hash", "document_next_chunk", "overlap_bytes", "staged"}
+_NOT_METADATA = {"content", "chunk_hash", "document_chunks", "document_hash", "overlap_bytes", "staged"}
 # Two chunks can end and begin with so many equal characters by chance.
 _CHANCE_OVERLAP_MAX = 16
 

@@ -6,7 +6,6 @@
 #include <set>
 
 #include "actors/data/chunk_order.hpp"
-#include "actors/versions/chunk_payloads.hpp"
 #include "storage/payload/filter_builder.hpp"
 
 namespace waggle::ops {
@@ -17,7 +16,7 @@ using document_place = std::pair<std::string_view, std::int64_t>;
 
 /// None unless it is one of several chunks.
 std::optional<document_place> place_in_document(const found_row& point) {
-  const auto document = documents::document_of(point.row.id);
+  const auto document = point.row.id.substr(0, point.row.id.find('#'));
   const auto index = document == point.row.id ? std::nullopt : chunk_index_in(point.row.payload);
   if (!index || *index > std::numeric_limits<std::uint32_t>::max()) return std::nullopt;
   return document_place(document, *index);

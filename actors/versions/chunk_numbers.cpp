@@ -4,8 +4,8 @@
 #include <map>
 #include <set>
 
-#include "base/text_out.hpp"
 #include "storage/stable_hash.hpp"
+#include "storage/text/document_sections.hpp"
 
 namespace waggle::documents {
 namespace {

@@ -32,11 +32,13 @@ func (c *Client) PutFile(ctx context.Context, collection, id string, content io.
 		return DocumentPut{}, err
 	}
 	// The call is sent again after a wait for the backlog, when the reader would be empty.
-	if next.body, err = contentOf(content); err != nil {
+	data, err := contentOf(content)
+	if err != nil {
 		return DocumentPut{}, err
 	}
+	next.body = data
 	if file.Metadata != nil {
-		if err := asForm(&next, file.Metadata); err != nil {
+		if err := asForm(&next, data, file.Metadata); err != nil {
 			return DocumentPut{}, refuse("the metadata cannot be sent: %v", err)
 		}
 	}
@@ -44,7 +46,7 @@ func (c *Client) PutFile(ctx context.Context, collection, id string, content io.
 }
 
 // asForm's boundary is not random, because a repeated request id needs the same body.
-func asForm(upload *call, metadata Payload) error {
+func asForm(upload *call, file []byte, metadata Payload) error {
 	encoded, err := encode(metadata)
 	if err != nil {
 		return err
@@ -52,9 +54,9 @@ func asForm(upload *call, metadata Payload) error {
 	var body bytes.Buffer
 	form := multipart.NewWriter(&body)
 	err = errors.Join(
-		form.SetBoundary(fmt.Sprintf("%x", sha256.Sum256(upload.body))),
+		form.SetBoundary(fmt.Sprintf("%x", sha256.Sum256(file))),
 		form.WriteField("metadata", string(encoded)),
-		form.WriteField("file", string(upload.body)),
+		form.WriteField("file", string(file)),
 		form.Close(),
 	)
 	upload.body = body.Bytes()

@@ -16,9 +16,9 @@ type documentArguments struct {
 	Metadata     waggle.Payload
 	Filter       waggle.Filter
 	Replace      *bool
-	WithMetadata bool `json:"with_metadata"`
-	OrderBy string `json:"order_by"`
-	Descending bool
+	WithMetadata bool   `json:"with_metadata"`
+	OrderBy      string `json:"order_by"`
+	Descending   bool
 	Limit        int
 	Wait         float64
 	PageSize     int    `json:"page_size"`

@@ -68,7 +68,6 @@ public sealed record DocumentPageOptions
 
     /// <summary>A member of the metadata.</summary>
     public string? OrderBy { get; init; }
-    [System.Text.Json.Serialization.JsonIgnore]
     public bool Descending { get; init; }
     public bool WithMetadata { get; init; }
 }

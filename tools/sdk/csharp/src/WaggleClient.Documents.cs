@@ -74,7 +74,7 @@ public sealed partial class WaggleClient
     /// <summary>Reads one page of documents, without their texts.</summary>
     public Task<DocumentPage> PageDocumentsAsync(string collection, DocumentPageOptions? options = null, CancellationToken cancellationToken = default)
     {
-        var parameters = Wire.ParamsOf(options ?? new());
+        var parameters = Wire.ParamsOf(options ?? new()).Where(parameter => parameter.Key != "descending");
         if (options is { Descending: true })
         {
             parameters = parameters.Append(new("direction", "desc"));

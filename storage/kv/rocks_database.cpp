@@ -20,6 +20,7 @@
 #include "base/time_slice.hpp"
 #include "storage/kv/encrypted_env.hpp"
 #include "storage/kv/missing_wals.hpp"
+#include "storage/kv/table_check.hpp"
 #include "storage/kv/store_damage.hpp"
 
 namespace waggle {
@@ -296,7 +297,7 @@ result<std::shared_ptr<rocks_database>> rocks_database::open(const kv_store::opt
     return how == mode::read_write ? rocksdb::DB::Open(db_options, directory, families, &handles, &opened->db)
                                    : rocksdb::DB::OpenForReadOnly(db_options, directory, families, &handles, &opened->db);
   });
-  if (!s.ok()) return to_failure(s, "open");
+  if (!s.ok()) return to_failure(with_damaged_table(*opened->env, directory, s), "open");
   opened->families[slot(kv_family::meta)] = handles[0];
   opened->families[slot(kv_family::raft_log)] = handles[1];
   opened->families[slot(kv_family::points)] = handles[2];

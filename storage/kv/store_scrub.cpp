@@ -1,9 +1,5 @@
 #include "storage/kv/store_scrub.hpp"
 
-#include <rocksdb/convenience.h>
-#include <rocksdb/filter_policy.h>
-#include <rocksdb/table.h>
-
 #include <chrono>
 #include <set>
 #include <thread>
@@ -15,6 +11,7 @@
 #include "storage/kv/kv_store_impl.hpp"
 #include "storage/kv/reference_reader.hpp"
 #include "storage/kv/store_damage.hpp"
+#include "storage/kv/table_check.hpp"
 #include "storage/seal/guard.hpp"
 
 namespace waggle {
@@ -26,18 +23,6 @@ std::set<std::string> live_tables(rocks_database& in) {
   std::set<std::string> paths;
   for (const auto& file : files) paths.insert(file.directory + "/" + file.relative_filename);
   return paths;
-}
-
-/// With a block cache of its own, so that every block comes from the file.
-rocksdb::Status verify_table_file(rocksdb::Env& env, const std::string& path) {
-  rocksdb::BlockBasedTableOptions table;
-  // The partitions of a filter are read only if they are to be pinned.
-  table.filter_policy.reset(rocksdb::NewBloomFilterPolicy(10));
-  table.metadata_cache_options.partition_pinning = rocksdb::PinningTier::kAll;
-  rocksdb::Options options;
-  options.env = &env;
-  options.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
-  return rocksdb::VerifySstFileChecksum(options, rocksdb::EnvOptions(), path);
 }
 
 result<std::string> parity_of_file(rocksdb::Env& env, const std::filesystem::path& path,

@@ -307,6 +307,9 @@ spread_writer::reply<void> spread_writer::send(call_context& scope, const collec
       entry.owner = to.owner;
       entry.limits = limits;
       const auto count = grant.lines.size();
+      // What the other shards have freed makes room, as when a snapshot is restored.
+      for (const auto& one : parts)
+        if (!guessing && !one.is_due() && *one.answer && (*one.answer)->outcome.code == ec::ok) grant.lines.push_back({one.what.shard, (*one.answer)->account});
       const auto done = co_await offer(std::move(entry), std::move(grant), until_us);
       if (!done) co_return done.error();
       if (done->code == ec::ok) granted_.add(count);

@@ -121,3 +121,22 @@ def test_all_at_once(deployments, without):
 @pairs(lambda names: not refusals_of(names) and not lacks_tenants(names))
 def test_a_pair_works(deployments, names):
     combine(deployments, names)
+
+
+@pytest.mark.full
+@pytest.mark.parametrize("replaced", [1, 2, 3, 5, 9])
+def test_a_distributed_snapshot_is_restored_at_the_quota(deployments, replaced):
+    """One shard grows by what the other frees."""
+    names = ["distributed", "snapshots", "quotas"]
+    with deployments.use(options_of(names)) as deployment:
+        tenant = Tenant(deployment, names)
+        tenant.create()
+        restoring, limiting = (FEATURES[name].scenario(tenant) for name in names[1:])
+        next(restoring)
+        next(limiting)
+        client, path = tenant.client(), "/qdrant/collections/docs/points"
+        client.ok("POST", f"{path}/delete", {"points": [point["id"] for point in tenant.points(1)[:replaced]]})
+        client.ok("PUT", path, {"points": tenant.points(1001)[:replaced]})
+        with pytest.raises(StopIteration):
+            restoring.send(set())
+        tenant.check()

@@ -180,8 +180,9 @@ class page_merger {
 };
 
 /// The documents in the range of a page of first chunks that have only other chunks, because a client deleted theirs.
+/// No more than tell that the page is full.
 reply<std::set<std::string>> find_headless(ops::context& c, const collection_reader& with_views,
-                                           const std::string& after, const point_page& firsts) {
+                                           const std::string& after, const point_page& firsts, std::size_t limit) {
   std::vector<match_value> listed;
   listed.reserve(firsts.points.size());
   for (const auto& first : firsts.points) listed.emplace_back(document_of(first.data.id.str()));
@@ -197,7 +198,7 @@ reply<std::set<std::string>> find_headless(ops::context& c, const collection_rea
     for (std::size_t at_once = 1;; at_once = 1000) {
       const auto chunks = shard_view::matching(with_views.views(), &*accept, at_once, from, false);
       for (const auto& chunk : chunks) {
-        if (!firsts.next_cursor.empty() && chunk.row.id > firsts.next_cursor) return ids;
+        if (ids.size() > limit || (!firsts.next_cursor.empty() && chunk.row.id > firsts.next_cursor)) return ids;
         if (is_document_chunk(chunk.row.id, chunk.row.payload)) ids.emplace(document_of(chunk.row.id));
       }
       if (chunks.size() < at_once) return ids;
@@ -275,7 +276,7 @@ reply<document_page> list_documents(ops::context& c, const collection_reader& wi
   const auto after_chunks = after.ends_with("#0") ? std::string(document_of(after)) + "#:" : after;
   const auto firsts = co_await ops::list_points(c, with_views, first_chunks, limit, 0, after_chunks, page_bytes, false);
   if (!firsts) co_return firsts.error();
-  const auto headless = co_await find_headless(c, with_views, after_chunks, *firsts);
+  const auto headless = co_await find_headless(c, with_views, after_chunks, *firsts, limit);
   if (!headless) co_return headless.error();
   auto merging = c.db.read_disk(
       c.scope, [&] { return page_merger(with_views, after, *firsts).merge(*unpublished, *headless, limit); });

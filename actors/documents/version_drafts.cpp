@@ -126,6 +126,8 @@ result<new_version> version_drafter::draft(const document_input& input, const st
     }
   }
   const bool paged = has_pages(version.chunks);
+  if (!paged && !input.page_labels.empty())
+    return failure::validation("page_labels", "needs a text with pages; end each with a form feed");
   const page_members pages{paged, paged && writes_version_2_ && !input.page_labels.empty()};
   if (pages.label) label_pages(version.chunks, input.page_labels);
   if (auto valid = check_metadata(input.info.metadata, pages); !valid) return valid.error();

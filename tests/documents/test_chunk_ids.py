@@ -130,6 +130,14 @@ def test_a_document_without_its_first_chunks_has_failed_and_keeps_its_readers(li
     assert (library.get("d")["status"], library.get("d")["metadata"]) == ("ready", {"readers": ["ada"]})
 
 
+def test_pages_of_documents_that_all_lack_their_first_chunks(library):
+    for id_ in "abcdefg":
+        library.put(id_, sections("wax", "comb", "honey"))
+        library.wait()
+        library.client.ok("DELETE", f"{library.path}/vectors/{id_}%230")
+    assert [one["id"] for one in library.list(limit=2)] == list("abcdefg")
+
+
 def test_ids_survive_a_change_of_the_model(node):
     docs = Library(node.client()).create(embedding_provider="none")
     docs.put("d", sections("wax", "comb", "honey"))

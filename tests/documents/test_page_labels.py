@@ -37,6 +37,11 @@ def test_metadata_may_have_the_name_in_a_document_without_labels(docs):
         assert refused.status == 400 and "page_label" in refused.json()["error"]
 
 
+def test_labels_for_a_text_without_pages_are_refused(docs):
+    refused = docs.client.put(docs.url("note"), {"text": "About bees.", "page_labels": ["xii"]})
+    assert (refused.status, refused.json()["details"]["field"]) == (400, "page_labels")
+
+
 @pytest.mark.full
 def test_an_uploaded_pdf_has_its_printed_pages(make_node, tmp_path):
     texts = [lines(700, text) for text in BOOK.split("\f")]

@@ -67,6 +67,15 @@ text_syntax syntax_of(const last_version& version) {
   return as_markdown != 0 && differences(text_syntax::plain) < as_markdown ? text_syntax::plain : text_syntax::markdown;
 }
 
+/// A page on which only one of them begins a chunk has no label in the other.
+bool have_same_labels(const document_input& a, const document_input& b) {
+  const auto agree = [](const std::string& one, const std::string& other) {
+    return one.empty() || other.empty() || one == other;
+  };
+  const auto [in_a, in_b] = std::ranges::mismatch(a.page_labels, b.page_labels, agree);
+  return a.page_labels.empty() == b.page_labels.empty() && (in_a == a.page_labels.end() || in_b == b.page_labels.end());
+}
+
 bool is_same_but_for_vector(const point& a, const point& b) {
   return a.payload == b.payload && a.sparse == b.sparse && a.named == b.named && a.expires_ms == b.expires_ms &&
          a.id.integer() == b.id.integer();
@@ -95,7 +104,7 @@ result<void> replacement_plan::add(const std::string& id) {
   const auto& info = version->input.info;
   if (!has || has->input.text != version->input.text || has->input.info.hash != info.hash ||
       has->input.info.source != info.source || has->input.info.metadata != info.metadata ||
-      has->input.page_labels.empty() != version->input.page_labels.empty()) {
+      !have_same_labels(has->input, version->input)) {
     version->input.syntax = syntax_of(*version);
     version->input.follows = numbered_chunks(*wanted);
     documents_.push_back(std::move(version->input));

@@ -37,6 +37,19 @@ def test_metadata_may_have_the_name_in_a_document_without_labels(docs):
         assert refused.status == 400 and "page_label" in refused.json()["error"]
 
 
+def test_labels_that_change_during_a_change_of_the_model_are_kept(node, model):
+    docs = Library(node.client()).create(embedding_provider="none")
+    docs.put("book", BOOK, page_labels=["i", "ii", "iii"])
+    model.stop()
+    headers = {"X-Request-Timeout-Ms": "1000"}
+    begun = docs.client.request("POST", f"{docs.path}/reembed", {"embedding_provider": "small"}, headers).json()
+    assert (begun["state"], begun["chunks_to_embed"]) == ("running", 3)
+    docs.put("book", BOOK, page_labels=["7", "8", "9"])
+    model.resume()
+    docs.reembed("small")
+    assert pages(docs) == [(1, "7"), (2, "8"), (3, "9")]
+
+
 def test_labels_for_a_text_without_pages_are_refused(docs):
     refused = docs.client.put(docs.url("note"), {"text": "About bees.", "page_labels": ["xii"]})
     assert (refused.status, refused.json()["details"]["field"]) == (400, "page_labels")

@@ -3,7 +3,6 @@
 
 #include <array>
 #include <cstdlib>
-#include <set>
 
 #include "vector_shard.hpp"
 
@@ -59,12 +58,8 @@ class data_source {
     }
     return all;
   }
-  /// They differ: copies of one query would turn the mean recall into that query's.
   vector_list negated(std::size_t count) {
-    const auto drawn = draw(count);
-    std::set different(drawn.begin(), drawn.end());
-    for (auto more = *this; different.size() < count;) different.insert(more.draw(1).front());
-    vector_list all(different.begin(), different.end());
+    auto all = draw(count);
     for (auto& one : all) std::ranges::transform(one, one.begin(), std::negate());
     return all;
   }

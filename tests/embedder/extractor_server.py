@@ -21,7 +21,7 @@ def server(folder, *options):
     command, environment = ["waggle-extract", "--serve", *options], os.environ | extractor_variables()
     pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE}
     with subprocess.Popen(command, cwd=folder, env=environment, **pipes) as process:
-        assert process.stdout.readline() == b'{"ready": true, "version": 2}\n'
+        assert process.stdout.readline() == b'{"ready": true, "version": 3}\n'
 
         def ask(name, content=None, line=None):
             if content is not None:

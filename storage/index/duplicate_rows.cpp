@@ -65,6 +65,11 @@ duplicate_rows::duplicate_rows(std::size_t count, std::vector<std::vector<std::u
     rows_ += group.size();
     for (const auto row : group) members_[row] = true;
   }
+  if (groups_.empty() || count - rows_ > few_others_max) return;
+  few_others_.emplace();
+  for (std::uint32_t row = 0; row < count; ++row) {
+    if (!members_[row]) few_others_->push_back(row);
+  }
 }
 
 void duplicate_rows::sort_groups(const std::function<bool(std::uint32_t, std::uint32_t)>& before) {

@@ -4,6 +4,7 @@
 // Immutable once shared; any thread.
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <vector>
 
 #include "storage/index/vector_block.hpp"
@@ -17,6 +18,8 @@ class duplicate_rows {
   static constexpr std::size_t group_rows_min = 64;
   /// Only the largest are kept, because every search measures them all.
   static constexpr std::size_t groups_max = 64;
+  /// A graph search of the default width measures about as many rows.
+  static constexpr std::size_t few_others_max = 1024;
 
   duplicate_rows() = default;
   /// Reads all of `block`, and keeps nothing of it.
@@ -31,12 +34,17 @@ class duplicate_rows {
   bool contains(std::uint32_t row) const { return row < members_.size() && members_[row]; }
   /// In all groups together.
   std::size_t rows() const { return rows_; }
-  std::size_t bytes() const { return rows_ * sizeof(std::uint32_t) + members_.size() / 8; }
+  /// The rows outside the groups, if they are so few that measuring all is cheaper than a graph search.
+  const std::optional<std::vector<std::uint32_t>>& few_others() const { return few_others_; }
+  std::size_t bytes() const {
+    return (rows_ + (few_others_ ? few_others_->size() : 0)) * sizeof(std::uint32_t) + members_.size() / 8;
+  }
 
  private:
   std::vector<std::vector<std::uint32_t>> groups_;
   std::vector<bool> members_;
   std::size_t rows_ = 0;
+  std::optional<std::vector<std::uint32_t>> few_others_;
 };
 
 }  // namespace waggle

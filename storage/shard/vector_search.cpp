@@ -132,7 +132,8 @@ class vector_search {
     ef_ = graph ? graph->ef_for(asked_ef_, tuned_) : 0;
     if (ef_ == checked_graph::must_scan) ef_ = 0;
     excerpt_ = graph && matches_known(parts_[p]) ? parts_[p].rows().excerpts()->find(parts_[p].selected) : nullptr;
-    const auto bounds = ef_ != 0 ? bounds_for(parts_[p], sample) : walk_bounds(0);
+    const bool is_mostly_identical = graph && graph->duplicates().few_others();
+    const auto bounds = ef_ != 0 && !is_mostly_identical ? bounds_for(parts_[p], sample) : walk_bounds(0);
     bool walked = false;
     if (bounds.ef != 0) {
       const stopwatch walking(query_.time);
@@ -143,7 +144,9 @@ class vector_search {
     }
     if (!walked) {
       const stopwatch scanning(query_.time);
-      if (is_pooled(parts_[p]))
+      if (is_mostly_identical)
+        scan_distinct(p, graph->duplicates());
+      else if (is_pooled(parts_[p]))
         explain_.distances += ef_ != 0 && (bounds.ef == 0 || parts_[p].selected) ? pool_.scan(p, ef_) : pool_.scan_thoroughly(p);
       else if ((parts_[p].selected || is_thinned(parts_[p])) && !scans_all_codes(parts_[p]))
         scan_selected(p);
@@ -250,6 +253,19 @@ class vector_search {
     }
     for (const auto& group : graph.duplicates().groups()) offer_identical(p, s.block, group);
     return true;
+  }
+
+  /// Exact, with one distance for each different vector.
+  void scan_distinct(std::uint32_t p, const duplicate_rows& duplicates) {
+    const auto& part = parts_[p];
+    const auto block = part.rows().stretch_at(0).block;
+    for (const auto& group : duplicates.groups()) offer_identical(p, block, group);
+    const auto& rows = *duplicates.few_others();
+    std::vector<float> distances(rows.size());
+    distances_to(block, prepared_, rows.data(), rows.size(), distances.data());
+    explain_.distances += rows.size();
+    for (std::size_t i = 0; i < rows.size(); ++i)
+      if (ranking_.wants(distances[i]) && part.visible(rows[i]) && accept_(part, rows[i])) ranking_.offer(p, rows[i], distances[i]);
   }
 
   /// `rows` have one vector and are in the order of their ids, so only the first matches can be hits.

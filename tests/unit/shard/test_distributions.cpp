@@ -185,6 +185,27 @@ TEST_CASE("recall: rare identical vectors are returned once each") {
         answers_of(shard.search({.vector = repeated, .limit = 70, .exact = true})));
 }
 
+TEST_CASE("recall: the few points beside a large group of identical ones are all measured") {
+  data_source source({"duplicates", shape::central, 90});
+  vector_shard shard(metric::cosine, sample_dimension);
+  shard.add(source.draw(built_rows + merged_rows));
+  shard.erase(1, built_rows, 8);
+  const auto most = filter_of(R"({"must":[{"key":"n","range":{"lt":7}}]})");
+  auto vectors = source.gaussian(query_count);
+  vectors.push_back(std::vector(sample_dimension, 0.05F));
+  for (const auto how : every_encoding) {
+    shard.encode(how);
+    for (const auto& vector : vectors) {
+      for (const auto* accept : {&most, static_cast<const filter*>(nullptr)}) {
+        const auto found = shard.search({.vector = vector, .limit = 10, .accept = accept});
+        CHECK(found.explain.distances < built_rows / 5);
+        CHECK(answers_of(found) ==
+              answers_of(shard.search({.vector = vector, .limit = 10, .accept = accept, .exact = true})));
+      }
+    }
+  }
+}
+
 TEST_CASE("recall: a poor graph is scanned") {
   data_source source({"Gaussian", shape::central, 0});
   vector_shard shard(metric::euclidean, sample_dimension, {.m = 2, .ef_construction = 2});

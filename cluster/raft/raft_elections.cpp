@@ -1,6 +1,7 @@
 #include "cluster/raft/raft_elections.hpp"
 
 #include <algorithm>
+#include <utility>
 #include <vector>
 
 #include "cluster/raft/raft_lease.hpp"
@@ -34,6 +35,10 @@ void raft_elections::receive_vote_request(const raft_message& request) {
   const auto& vote = request.request_vote;
   const auto now = time_.steady_us();
   if (!vote.disrupt_leader && now < votes_from_us_) return;
+  if (votes_as_promoted(request)) {
+    engine_.grant_vote(request);
+    return;
+  }
   // The library withholds a follower's vote until its own timeout, so the slower half would decide when there is a
   // new leader.
   if (!vote.disrupt_leader && engine_.follows() && engine_.leader() != 0 && now - leader_heard_us_ > timeout_us() &&
@@ -46,6 +51,19 @@ void raft_elections::receive_vote_request(const raft_message& request) {
   engine_.receive(request);
   const auto after = engine_.hard_state();
   if (after != before && after.voted_for != 0) turn_us_.reset();
+}
+
+/// A candidate with a longer log may hold this member's promotion, and then needs its vote to send it. The library
+/// refuses whatever a member that is no voter is asked.
+bool raft_elections::votes_as_promoted(const raft_message& request) const {
+  const auto& vote = request.request_vote;
+  const auto& log = engine_.log();
+  if (log.member(options_.self_id) == nullptr || log.is_voter(options_.self_id) || !engine_.follows()) return false;
+  if (engine_.stored() < log.last_index() || time_.steady_us() - leader_heard_us_ <= timeout_us()) return false;
+  const auto [term, voted_for] = engine_.hard_state();
+  const bool is_free = vote.term > term || (vote.term == term && (voted_for == 0 || voted_for == request.server_id));
+  using log_end = std::pair<std::uint64_t, std::uint64_t>;
+  return is_free && log_end(vote.last_log_term, vote.last_log_index) > log_end(engine_.last_term(), log.last_index());
 }
 
 void raft_elections::receive_invitation(const raft_message& invitation) {

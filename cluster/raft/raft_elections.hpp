@@ -29,6 +29,7 @@ class raft_elections {
   bool leader_is_overdue() const { return overdue_; }
 
  private:
+  bool votes_as_promoted(const raft_message& request) const;
   bool is_sole_voter() const;
   void lead_alone();
   std::int64_t timeout_us() const { return std::int64_t{1000} * options_.election_timeout_ms; }

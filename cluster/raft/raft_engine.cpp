@@ -123,6 +123,16 @@ void raft_engine::receive(const raft_message& message) {
   if (!vote.vote_granted) vote.term = std::max<raft_term>(vote.term, term());
 }
 
+void raft_engine::grant_vote(const raft_message& request) {
+  const auto& vote = request.request_vote;
+  if (!vote.pre_vote) restart({vote.term, request.server_id});
+  constexpr unsigned char version_with_pre_vote = 2;
+  output_.messages.push_back({.type = RAFT_REQUEST_VOTE_RESULT,
+                              .server_id = request.server_id,
+                              .server_address = "",
+                              .request_vote_result = {version_with_pre_vote, vote.term, true, vote.pre_vote}});
+}
+
 /// The library takes a configuration for the first new entry of its message, and keeps only one that is uncommitted.
 /// So each configuration begins a piece of its own, after the one before it is declared committed: a leader proposes a
 /// change only then.

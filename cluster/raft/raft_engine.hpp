@@ -37,6 +37,8 @@ class raft_engine {
   void restart(const raft_hard_state& hard);
 
   void receive(const raft_message& message);
+  /// Answers a vote request with yes, without asking the library. The whole log must be stored.
+  void grant_vote(const raft_message& request);
   /// The peer is reachable. Says nothing about its log.
   void note_contact(std::uint64_t peer);
   /// Runs the timers that are due.
@@ -62,6 +64,8 @@ class raft_engine {
   const raft_log& log() const { return log_; }
   raft_hard_state hard_state() const { return {term(), raft_voted_for(&raft_)}; }
   std::uint64_t term() const { return raft_current_term(&raft_); }
+  /// Of the last entry, or of the snapshot that stands for it.
+  std::uint64_t last_term() const { return term_at(log_.last_index()); }
   bool leads() const { return ::raft_state(&raft_) == RAFT_LEADER; }
   bool follows() const { return ::raft_state(&raft_) == RAFT_FOLLOWER; }
   std::uint64_t leader() const;

@@ -269,6 +269,49 @@ TEST_CASE("raft safety: the last voter of a group leads in a term of its own") {
   CHECK(old.applied == index);
 }
 
+TEST_CASE("raft safety: a member votes before it has heard of its promotion") {
+  world w(13);
+  auto& first = lead(w);
+  const auto ignore = [](const result<void>&) {};
+  REQUIRE(first.core->remove_member(3, ignore).has_value());
+  run(w, 200);
+  REQUIRE(first.core->assign_role(2, raft_role::standby, ignore).has_value());
+  run(w, 200);
+  w.isolated = 2;
+  REQUIRE(first.core->assign_role(2, raft_role::voter, ignore).has_value());
+  run(w, 100);
+  first.crash(9);
+  REQUIRE(first.core->role_of(2) == raft_role::voter);
+  REQUIRE(w.peers[1]->core->role_of(2) == raft_role::standby);
+  w.isolated = 0;
+  run_until(w, [&] { return first.core->settled(); });
+  const auto index = first.propose({"x"}).value();
+  run(w, 300);
+  CHECK(w.peers[1]->applied == index);
+}
+
+TEST_CASE("raft safety: a standby keeps its promise, votes once in a term, and only for a longer log") {
+  world w(14);
+  auto& leader = lead(w);
+  auto& standby = *w.peers[1];
+  REQUIRE(leader.core->assign_role(2, raft_role::standby, [](const result<void>&) {}).has_value());
+  run(w, 300);
+  const auto term = standby.core->term(), last = standby.core->last_index();
+  const auto grants = [&](std::uint64_t candidate, std::uint64_t log_end) {
+    w.mail.clear();
+    tell(standby, candidate, {.type = RAFT_REQUEST_VOTE, .request_vote = {0, term + 1, candidate, log_end, term}});
+    const auto granted = [](const auto& one) { return one.message().request_vote_result.vote_granted; };
+    return posted(w, RAFT_REQUEST_VOTE_RESULT, granted) == std::vector<std::uint64_t>{1};
+  };
+  CHECK_FALSE(grants(3, last + 1));
+  w.time.now_ms += 1100;
+  CHECK_FALSE(grants(3, last - 1));
+  CHECK(grants(3, last + 1));
+  CHECK(standby.disk.disk.hard == raft_hard_state{term + 1, 3});
+  CHECK_FALSE(grants(1, last + 1));
+  CHECK(grants(3, last + 1));
+}
+
 TEST_CASE("raft safety: ticks in quick succession delay no write") {
   world w(12);
   auto& leader = lead(w);

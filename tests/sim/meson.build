@@ -10,3 +10,4 @@ foreach mutant : ['no-fsync', 'early-answer', 'no-fence', 'no-owner-check', 'dou
                   'misplaced-members', 'own-timeout-lease', 'second-vote', 'shown-steps', 'no-zones']
   test('simulator finds ' + mutant, sim, args: ['--mutant', mutant, '--seconds', '300'], timeout: 400, suite: 'full')
 endforeach
+subdir('manifests')

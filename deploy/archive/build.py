@@ -62,8 +62,8 @@ def install_libraries(tree: Path, programs: list[Path]) -> list[Path]:
     listed = output_of("ldd", *programs)
     if "not found" in listed:
         sys.exit(f"a library is missing:\n{listed}")
-    found = {name: Path(path).resolve() for name, path in re.findall(r"(\S+) => (/\S+)", listed)}
-    needed = {name: path for name, path in found.items() if not GLIBC.fullmatch(Path(name).name)}
+    found = {name: Path(path) for name, path in re.findall(r"(\S+) => (/\S+)", listed)}
+    needed = {name: debians_file(path) for name, path in found.items() if not GLIBC.fullmatch(Path(name).name)}
     folder = tree / "lib"
     folder.mkdir()
     for name, path in needed.items():
@@ -78,13 +78,23 @@ def install_libraries(tree: Path, programs: list[Path]) -> list[Path]:
     return list(needed.values())
 
 
-def package_of(file: Path) -> str:
+def owner_of(file: Path) -> str | None:
     # Debian 12 registers some files of /usr/lib under /lib.
     for path in (str(file), str(file).removeprefix("/usr")):
         owner = subprocess.run(["dpkg-query", "--search", path], capture_output=True, text=True, check=False)
         if owner.returncode == 0:
             return owner.stdout.splitlines()[-1].partition(":")[0]
-    sys.exit(f"{file} belongs to no Debian package, so its licence is unknown")
+    return None
+
+
+def package_of(file: Path) -> str:
+    return owner_of(file) or sys.exit(f"{file} belongs to no Debian package, so its licence is unknown")
+
+
+def debians_file(link: Path) -> Path:
+    """ldconfig points the link at the newest file beside it, which may be the C++ library of another compiler."""
+    files = (link.resolve(), *link.parent.resolve().glob(f"{link.name}.*"))
+    return next(filter(owner_of, files), files[0])
 
 
 def compiled_in() -> set[str]:

@@ -12,6 +12,8 @@
 #include "actors/protocol/services.hpp"
 #include "actors/runtime/ask.hpp"
 #include "base/tenant_map.hpp"
+#include "storage/apply/deleted_collection.hpp"
+#include "storage/apply/write_overlay.hpp"
 #include "storage/log/entry_codec.hpp"
 #include "storage/text/embedding.hpp"
 
@@ -385,6 +387,12 @@ database::reply<write_outcome> database::submit_past_leases(call_context& scope,
 database::reply<bool> database::hold(call_context& scope, std::string name, int ms) {
   hold_collection message{scope.who(), std::move(name), ms};
   co_return co_await ask_tenant<bool>(scope, std::move(message));
+}
+
+database::reply<std::vector<deleted_collection>> database::list_deleted(call_context& scope) {
+  const auto tenant = scope.who().tenant();
+  auto read = [this, tenant] { return deleted_collections_of(write_overlay(node_.kv), tenant); };
+  co_return co_await run_blocking(rt_, tenant, std::move(read));
 }
 
 database::reply<tenant_record> database::account(call_context& scope) {

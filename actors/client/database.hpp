@@ -27,6 +27,7 @@ class tenant_graph;
 class tenant_roll;
 struct collection_config;
 struct collection_summary;
+struct deleted_collection;
 struct directory_handle;
 struct node_services;
 struct write_command;
@@ -69,6 +70,8 @@ class database {
     return open_for(scope, std::move(name), access::catalog);
   }
   reply<std::vector<collection_summary>> list(call_context& scope);
+  /// All that can be restored, whatever the key's scope, in the order of their deletion.
+  reply<std::vector<deleted_collection>> list_deleted(call_context& scope);
   /// The reader's summary. Like `list`, it resumes builds that a restart has interrupted.
   reply<collection_summary> summarize(call_context& scope, std::shared_ptr<const collection_reader> reader);
   /// `step` keeps the idempotency key of a request that makes a collection on its way apart from its main write's. `notes`: of

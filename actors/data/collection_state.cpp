@@ -268,7 +268,7 @@ class collection_state final : public collection_actor::base, public tenanted {
     if (writing_ > 0) watch_lock();
     shards_.changed(record_, news);
     if (!change.dropped && !record_->spread && !record_->offloaded()) return;
-    forget_files(node_, *record_);
+    if (!change.restorable) forget_files(node_, *record_);
     hold(0);
     throttle_.release_all();
     if (!change.dropped) return;

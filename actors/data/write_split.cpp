@@ -184,7 +184,9 @@ bool grows(const std::vector<operation>& ops) {
     if (const auto* document = std::get_if<document_op>(&op); document && document->chunks.empty()) continue;
     if (const auto* staged = std::get_if<filter_write_op>(&op); staged && staged->patch.empty() && staged->payloads.empty()) continue;
     if (const auto* task = std::get_if<snapshot_task_op>(&op); task && task->what == snapshot_task_op::action::freeing_step) continue;
-    if (!holds_one_of<delete_points_op, delete_collection_op, delete_snapshot_op, shard_terms_op, commit_graph_op, precondition_op, replace_collection_op>(op)) return true;
+    if (!holds_one_of<delete_points_op, delete_collection_op, delete_snapshot_op, shard_terms_op, commit_graph_op, precondition_op, replace_collection_op,
+                      deleted_collection_op>(op))
+      return true;
   }
   return false;
 }

@@ -17,7 +17,7 @@ constexpr std::array words{
     word_row{"write", "W", {}, "W"},
     word_row{"delete", "D", {}, "D"},
     word_row{"create_collection", "", {"create_collection"}, "C"},
-    word_row{"delete_collection", "", {"delete_collection"}, "C"},
+    word_row{"delete_collection", "", {"delete_collection", "restore_collection"}, "C"},
     word_row{"manage_api_keys", "", {"auth.keys.*"}, "T"},
     word_row{"manage_users", "", {"auth.users.*"}, "O"},
     word_row{"view_logs", "", {"admin.logs", "audit.read"}, "T"},

@@ -141,7 +141,7 @@ offload_reply<void> offload_sweeper::tend(const tenant_line& line, const bucket_
     co_return failure(ec::not_ready);  // if that fails, it is started again later
   }
   const auto tier = co_await with_.tier_of(owner, object.collection);
-  if (!tier || tier->object) co_return failure(ec::not_ready);  // point-in-time recovery still needs it
+  if (!tier || tier->object) co_return failure(ec::not_ready);  // a restore may still need it
   co_return co_await with_.enter(owner, offload_op::step::release, object.id);
 }
 

@@ -4,6 +4,7 @@
 
 #include "actors/data/collection_reader.hpp"
 #include "actors/operations/archived_snapshots.hpp"
+#include "actors/operations/deleted_collections.hpp"
 #include "actors/operations/shard_questions.hpp"
 #include "actors/operations/vector_source.hpp"
 #include "actors/operations/write_support.hpp"
@@ -42,8 +43,9 @@ reply<std::vector<snapshot_record>> snapshots_of(context& c, const std::string& 
 }
 
 /// PRECONDITION_FAILED unless it has the snapshots that `kept` names.
-reply<write_outcome> delete_with_snapshots(context& c, std::string name, precondition_op kept, std::string_view step) {
-  auto command = command_of(c, delete_collection_op{}, step);
+reply<write_outcome> delete_with_snapshots(context& c, std::string name, precondition_op kept, bool purge,
+                                           std::string_view step) {
+  auto command = command_of(c, delete_collection_op{.keep_ms = purge ? 0 : restorable_ms(c)}, step);
   command->ops.emplace(command->ops.begin(), std::move(kept));
   co_return co_await c.db.write(c.scope, std::move(name), std::move(command));
 }
@@ -69,9 +71,9 @@ reply<write_outcome> create_collection(context& c, wanted_collection& wanted) {
   co_return co_await make_collection(c, std::move(config), {}, std::move(*notes));
 }
 
-reply<write_outcome> delete_collection(context& c, const std::string& name) {
+reply<write_outcome> delete_collection(context& c, const std::string& name, bool purge) {
   result<precondition_op> kept = precondition_op{};
-  auto done = co_await delete_with_snapshots(c, name, *kept, "");
+  auto done = co_await delete_with_snapshots(c, name, *kept, purge, "");
   if (done) co_return done;
   // A repeated request may have succeeded at its second step.
   const bool may_be_repeated = done.error().code == ec::collection_not_found && !c.scope.request_key().empty();
@@ -80,7 +82,7 @@ reply<write_outcome> delete_collection(context& c, const std::string& name) {
   else if (!may_be_repeated)
     co_return done;
   if (!kept) co_return kept.error();
-  done = co_await delete_with_snapshots(c, name, *kept, "archived");
+  done = co_await delete_with_snapshots(c, name, *kept, purge, "archived");
   if (done || done.error().code != ec::precondition_failed) co_return done;
   co_return failure(ec::conflict,
                     "Collection '" + name +

@@ -52,7 +52,7 @@ struct wanted_collection {
   bool strict_replication = false;  ///< refuses a replication factor above the cluster's
 };
 reply<write_outcome> create_collection(context& c, wanted_collection& wanted);
-reply<write_outcome> delete_collection(context& c, const std::string& name);
+reply<write_outcome> delete_collection(context& c, const std::string& name, bool purge = false);
 /// One change of name, settings, TTL, index or encoding, if every node supports it. `step`: see `command_of`.
 reply<write_outcome> alter_collection(context& c, const std::string& name, operation change,
                                       std::string_view step = {});

@@ -123,6 +123,12 @@ reply<write_outcome> make_collection(context& c, collection_config config, std::
   return create_if_allowed(c, std::move(config), std::string(step), std::move(notes));
 }
 
+reply<void> may_add_collection(context& c, std::uint64_t points) {
+  const auto may = co_await may_grow(c, quota_type::collection_count, 1);
+  if (!may) co_return may;
+  co_return co_await may_grow(c, quota_type::vector_count, points);
+}
+
 reply<write_outcome> insert_points(context& c, std::string name, std::shared_ptr<write_command> command) {
   const auto ends = add_ends(*command);
   if (ends > 0) return insert_with_ends(c, std::move(name), std::move(command), ends);

@@ -10,6 +10,8 @@ namespace waggle::ops {
 /// As database::create.
 reply<write_outcome> make_collection(context& c, collection_config config, std::string_view step = {},
                                      std::string notes = {});
+/// Asks the adviser, which must exist, about a collection that comes with its points.
+reply<void> may_add_collection(context& c, std::uint64_t points);
 /// As database::write, for a command that may bring points.
 reply<write_outcome> insert_points(context& c, std::string name, std::shared_ptr<write_command> command);
 

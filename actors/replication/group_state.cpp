@@ -116,7 +116,7 @@ class group_state final : public replication_group_actor::base, private replica_
       const auto tenant = tenants_.find(change.record.owner);
       if (tenant == tenants_.end()) {
         // An annex, or a tenant on a follower, may never wake.
-        if (change.dropped || change.record.spread) forget_files(node_, change.record);
+        if ((change.dropped && !change.restorable) || change.record.spread) forget_files(node_, change.record);
         if (change.replaced) forget_files(node_, *change.replaced);
         continue;
       }

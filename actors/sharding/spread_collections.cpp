@@ -3,6 +3,8 @@
 #include "actors/data/collection_reader.hpp"
 #include "actors/protocol/account_board.hpp"
 #include "base/log.hpp"
+#include "storage/apply/deleted_collection.hpp"
+#include "storage/kv/kv_store.hpp"
 #include "storage/apply/account.hpp"
 #include "storage/apply/history.hpp"
 #include "storage/apply/write_overlay.hpp"
@@ -108,7 +110,8 @@ std::uint32_t spread_collections::shards_for(const spread_state& state) const {
 
 result<spread_collections::chores> spread_collections::find_chores(const tenant_context& who) const {
   const auto& tenant = who.tenant();
-  const write_overlay store(with_.node.kv);
+  const auto moment = with_.node.kv.snapshot(tenant);  // a collection that is restored meanwhile must be in one of the lists
+  const write_overlay store(with_.node.kv, moment.get());
   const tenant_keyspace keys(who);
   auto states = spread_states_of(store, tenant);
   if (!states) return states.error();
@@ -140,6 +143,11 @@ result<spread_collections::chores> spread_collections::find_chores(const tenant_
     const auto shards = record.config.shard_count > 1 ? record.config.shard_count : with_.book.groups().size() - 1;
     found.to_spread.emplace_back(std::move(record), shards);
   }
+  // Until they are purged, their shards report, and the fence of an aborted resharding has to be lifted.
+  auto deleted = deleted_collections_of(store, tenant);
+  if (!deleted) return deleted.error();
+  for (auto& one : *deleted)
+    if (one.record.spread) found.spread.push_back(std::move(one.record));
   return found;
 }
 

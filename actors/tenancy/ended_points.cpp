@@ -8,6 +8,7 @@
 #include "actors/runtime/jobs.hpp"
 #include "base/log.hpp"
 #include "storage/apply/account.hpp"
+#include "storage/apply/deleted_collection.hpp"
 #include "storage/apply/snapshot_task.hpp"
 #include "storage/chunk_stage.hpp"
 #include "storage/kv/kv_store.hpp"
@@ -102,7 +103,7 @@ result<std::optional<tenant_id>> ended_points::find_next(const std::optional<ten
     if (!account) return account.error();
     if (!*account) continue;
     const auto& now = (*account)->now;
-    if (last.changed_ms == now.time_ms && last.position == now.position && last.next_end_ms > now_ms) continue;
+    if (last.changed_ms == now.time_ms && last.position == now.position && last.next_end_ms > now_ms && !(last.has_deleted && disk_is_full())) continue;
     last = {now.time_ms, now.position, 0};
     return std::optional(tenant);
   }
@@ -129,6 +130,20 @@ result<std::optional<log_entry>> ended_points::find_ended(const tenant_context& 
   }
   const auto now_ms = node_.time.unix_ms();
   auto next_end_ms = std::numeric_limits<std::int64_t>::max();
+  const auto deleted = deleted_collections_of(write_overlay(node_.kv), who.tenant());
+  if (!deleted) return deleted.error();
+  for (const auto& one : *deleted) {
+    next_end_ms = std::min(next_end_ms, one.purge_ms);
+    if (one.purge_ms > now_ms && !disk_is_full()) continue;
+    if (one.purge_ms > now_ms)
+      log_event(log_level::warn, "tenants", "a deleted collection is purged early, because the disk is full",
+                {{"tenant", to_string(who.tenant())}, {"collection", to_string(one.record.id)}});
+    log_entry entry;
+    entry.owner = who.tenant();
+    entry.parts.push_back({shard_id{}, {deleted_collection_op{deleted_collection_op::action::purge, one.record.config.name, one.record.id}}});
+    return std::optional(std::move(entry));
+  }
+  looks_[who.tenant()].has_deleted = !deleted->empty();
   for (const auto& collection : *collections) {
     if (collection.spread) continue;  // its annexes see to it
     if (collection.offloaded()) continue;  // it is onloaded when its first point expires

@@ -1,7 +1,8 @@
 #pragma once
 // Deletes the points that have ended, one tenant after the other, through the log like anybody's deletes: so their quota is free again,
 // they are counted, and every replica does the same. Nobody sees such a point before that either. Works where a tenant is led.
-// It also finishes a snapshot task that has lost its request to a deadline, a crash or an election (ADR 0069).
+// It also finishes a snapshot task that has lost its request to a deadline, a crash or an election (ADR 0069), and purges deleted
+// collections (ADR 0140).
 // Owned by the node; stopped before the runtime is.
 #include <atomic>
 #include <boost/asio/awaitable.hpp>
@@ -38,11 +39,13 @@ class ended_points {
     std::int64_t changed_ms = 0;
     std::uint64_t position = 0;
     std::int64_t next_end_ms = 0;
+    bool has_deleted = false;  ///< collections, which a full disk ends early
   };
   struct spared_tenants {
     std::mutex lock;
     std::multiset<tenant_id> all;
   };
+  bool disk_is_full() const { return book_.groups().any(&group_status::disk_full); }
   bool is_spared(const tenant_id& tenant) const;
   boost::asio::awaitable<void> run();
   boost::asio::awaitable<void> clean(tenant_id tenant);
@@ -50,7 +53,7 @@ class ended_points {
   result<void> find_tenants();
   /// The next one behind `after` of whom something may have ended.
   result<std::optional<tenant_id>> find_next(const std::optional<tenant_id>& after);
-  /// The next step of a snapshot task, else deletes for some of what has ended.
+  /// The next step of a snapshot task, else a purge, else deletes for some of what has ended.
   result<std::optional<log_entry>> find_ended(const tenant_context& who);
 
   node_services& node_;

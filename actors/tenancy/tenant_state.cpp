@@ -18,6 +18,7 @@
 #include "actors/runtime/direct_call.hpp"
 #include "base/log.hpp"
 #include "storage/apply/account.hpp"
+#include "storage/apply/deleted_collection.hpp"
 #include "storage/apply/keyspace.hpp"
 #include "storage/apply/records.hpp"
 #include "storage/apply/write_overlay.hpp"
@@ -41,6 +42,7 @@ result<std::vector<collection_record>> load_catalog(const kv_store& kv, const st
                                                     const tenant_id& owner) {
   std::vector<collection_record> list;
   result<void> bad;
+  const auto moment = kv.snapshot(owner);  // a collection that is restored meanwhile must be in one of the two lists
   const auto [begin, end] = tenant_keyspace::of_verified_owner(owner).catalog_range();
   auto scanned = kv.scan(kv_family::meta, begin, end, [&](std::string_view, std::string_view value) {
     auto record = decode_collection(value);
@@ -50,12 +52,15 @@ result<std::vector<collection_record>> load_catalog(const kv_store& kv, const st
     }
     bad = record ? failure(ec::corrupt_data) : record.error();
     return false;
-  });
+  }, moment.get());
   if (!scanned) return scanned.error();
   if (!bad) return bad.error();
   std::set<std::string> known;
   for (const auto& record : list)
     if (!record.spread) known.insert(to_string(record.id));
+  const auto deleted = deleted_collections_of(write_overlay(kv, moment.get()), owner);
+  if (!deleted) return deleted.error();
+  for (const auto& one : *deleted) known.insert(to_string(one.record.id));
   std::error_code ignored;
   for (const auto& entry : std::filesystem::directory_iterator(directory, ignored)) {
     const auto name = entry.path().filename().string();
@@ -94,7 +99,9 @@ class tenant_state final : public tenant_actor::base,
         [this](const write_collection& m) {
           return when_loaded<write_outcome>([this, m](auto p) {
             const auto found = find(m.name);
-            if (found != by_name_.end() && found->first != m.name && deletes_collection(*m.command))
+            if (std::ranges::any_of(m.command->ops, holds_one_of<deleted_collection_op>))
+              propose_for_tenant(entry_of(m.command->request_key, m.command->fingerprint, m.command->limits, m.command->ops), false, p);
+            else if (found != by_name_.end() && found->first != m.name && deletes_collection(*m.command))
               p.deliver(result<write_outcome>(is_an_alias(m.name, found->first)));
             else if (const auto id = m.command->planned_for; found != by_name_.end() && id.value != 0 && id != found->second.record->id)
               p.deliver(result<write_outcome>(collection_was_replaced()));
@@ -285,7 +292,7 @@ class tenant_state final : public tenant_actor::base,
       ids_.erase(it);
     }
     if (kept.actor) anon_send(*kept.actor, catalog_changed{std::make_shared<const catalog_change>(change)});
-    if (!kept.actor && (change.dropped || record.spread || record.offloaded())) forget_files(node_, record);
+    if (!kept.actor && !change.restorable && (change.dropped || record.spread || record.offloaded())) forget_files(node_, record);
     if (change.dropped) {
       if (!loaded_) dropped_early_.insert(record.id.value);
       return true;
@@ -313,22 +320,32 @@ class tenant_state final : public tenant_actor::base,
         });
   }
 
-  template <class Promise>
-  void create(const create_collection& m, Promise promise) {
+  log_entry entry_of(const std::string& request_key, std::uint64_t fingerprint, const quota_limits& limits, std::vector<operation> ops) const {
     log_entry e;
     e.owner = owner_;
-    e.request = request_id_of(owner_, m.request_key);
+    e.request = request_id_of(owner_, request_key);
     if (!e.request.is_nil()) e.retention = node_.request_ids;
-    e.fingerprint = m.fingerprint;
+    e.fingerprint = fingerprint;
     e.time_ms = node_.time.unix_ms();
-    e.limits = m.limits;
-    e.parts.push_back({shard_id{}, {create_collection_op{*m.config}}});
-    if (!m.notes.empty()) e.parts.front().ops.push_back(set_notes_op{m.notes, ""});
-    if (notes_document(m.notes)["replacement"].is_bool()) e.parts.front().ops.push_back(replace_collection_op{});  // reserves its versions
+    e.limits = limits;
+    e.parts.push_back({shard_id{}, std::move(ops)});
+    return e;
+  }
+
+  template <class Promise>
+  void propose_for_tenant(const log_entry& e, bool grows, Promise promise) {
     ask_counted<write_outcome>(
-        group_, propose{owner_, std::make_shared<std::string>(encode_entry(e)), true},
+        group_, propose{owner_, std::make_shared<std::string>(encode_entry(e)), grows},
         [promise](write_outcome& outcome) mutable { promise.deliver(result<write_outcome>(std::move(outcome))); },
         [promise](const failure& why) mutable { promise.deliver(result<write_outcome>(why)); });
+  }
+
+  template <class Promise>
+  void create(const create_collection& m, Promise promise) {
+    std::vector<operation> ops{create_collection_op{*m.config}};
+    if (!m.notes.empty()) ops.push_back(set_notes_op{m.notes, ""});
+    if (notes_document(m.notes)["replacement"].is_bool()) ops.push_back(replace_collection_op{});  // reserves its versions
+    propose_for_tenant(entry_of(m.request_key, m.fingerprint, m.limits, std::move(ops)), true, promise);
   }
 
   /// A retried delete or rename finds the name gone: the dedup window knows whether it was this request's doing.

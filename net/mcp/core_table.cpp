@@ -63,7 +63,7 @@ constexpr std::array core_table{
          'D', true, true, "POST", "/batch_delete", core_delete, {}}),
     core("create_collection", {"create_collection", "", "Create a collection. For texts a name is enough: it uses the server's embedding model, if there is one.",
          'C', false, true, "POST", "/collections", core_create, {}}),
-    core("delete_collection", {"delete_collection", "", "Delete a collection and its points. This cannot be undone.",
+    core("delete_collection", {"delete_collection", "", "Delete a collection and its points. No tool can undo this.",
          'C', true, true, "DELETE", "/collections/{name}", core_drop, {}}),
 };
 // clang-format on

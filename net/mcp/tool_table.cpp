@@ -205,7 +205,7 @@ constexpr std::array table{
     tool{"create_collection", "Create a collection", "Create an empty collection.", 'C', false, true, "POST", "/collections", create_in, create_out},
     of_graph(tool{"create_node", "Create a node", "Create a node in the property graph.", 'W', true, false, "POST", "/data/nodes", node_in, node_out}),
     of_graph(tool{"create_relationship", "Create a relationship", "Create a relationship between two nodes of the property graph.", 'W', false, false, "POST", "/data/relationships", relationship_in, relationship_out}),
-    tool{"delete_collection", "Delete a collection", "Delete a collection and its points. This cannot be undone.", 'C', true, true, "DELETE", "/collections/{name}", only_name, delete_collection_out},
+    tool{"delete_collection", "Delete a collection", "Delete a collection and its points. No tool can undo this.", 'C', true, true, "DELETE", "/collections/{name}", only_name, delete_collection_out},
     tool{"delete_vector", "Delete vectors", "Delete vectors of a collection by id.", 'D', true, true, "POST", "/batch_delete", delete_in, delete_out},
     tool{"embed_text", "Embed a text", "Return the embedding of a text; with bm25, a hash of its words.", 'R', false, true, "POST", "/embed", embed_in, embed_out},
     of_graph(tool{"execute_cypher", "Run a Cypher statement", "Read or change the property graph with one Cypher statement. It is one transaction, unless it has IN TRANSACTIONS. CALL db.labels() and CALL db.relationshipTypes() show what it holds.", 'R', true, false, "POST", "/cypher", cypher_in, cypher_out}),

@@ -3,6 +3,7 @@
 
 #include "actors/operations/archived_snapshots.hpp"
 #include "actors/operations/collections.hpp"
+#include "actors/operations/deleted_collections.hpp"
 #include "actors/protocol/write_command.hpp"
 #include "base/limits.hpp"
 #include "net/rest/collection_calls.hpp"
@@ -102,12 +103,14 @@ answer update_collection(handler_context& c) {
 
 answer delete_collection(handler_context& c) {
   const auto name = c.scope.path_value(0);
-  auto done = co_await ops::delete_collection(c, name);
+  const bool purge = c.http().parameter("purge") == "true";
+  auto done = co_await ops::delete_collection(c, name, purge);
   if (!done) co_return done.error();
   std::string out;
   json_writer w(out);
   w.begin_object().member("message", "Collection '" + name + "' deleted").member("success", true);
-  w.member("vectors_deleted", done->deleted).member("bytes_freed", done->bytes_freed).end_object();
+  w.member("vectors_deleted", done->deleted).member("bytes_freed", done->bytes_freed);
+  w.member("restorable_seconds", purge ? 0 : ops::restorable_ms(c) / 1000).end_object();
   co_return json_response(std::move(out));
 }
 

@@ -49,6 +49,11 @@ answer restore_snapshot(handler_context& c);
 answer reindex_collection(handler_context& c);
 answer reencode_collection(handler_context& c);
 
+// deleted_collection_routes.cpp
+answer list_deleted_collections(handler_context& c);
+answer restore_collection(handler_context& c);
+answer purge_collection(handler_context& c);
+
 // expiry.cpp
 answer set_collection_ttl(handler_context& c);
 answer set_vector_expiry(handler_context& c);

@@ -15,8 +15,8 @@ rest_lib = static_library('waggle_rest',
     'route_shapes.cpp', 'route_table.cpp', 'routes.cpp', 'schema_notation.cpp', 'server.cpp', 'qdrant_prefix.cpp', 'vectorizer_prefix.cpp', 'write_intent.cpp',
     'operator_action.cpp']),
   custom_target(kwargs: async_unit, output: 'data.unity.cpp', input: [
-    'collection_calls.cpp', 'collections.cpp', 'data_request.cpp', 'embedded_text.cpp', 'shapes.cpp',
-    'step_rights.cpp', 'vector_pages.cpp', 'vectors.cpp']),
+    'collection_calls.cpp', 'collections.cpp', 'data_request.cpp', 'deleted_collection_routes.cpp',
+    'embedded_text.cpp', 'shapes.cpp', 'step_rights.cpp', 'vector_pages.cpp', 'vectors.cpp']),
   custom_target(kwargs: async_unit, output: 'point_routes.unity.cpp', input: ['point_routes.cpp', 'point_writes.cpp']),
   custom_target(kwargs: async_unit, output: 'documents.unity.cpp', input: [
     'document_listing.cpp', 'document_order.cpp', 'document_puts.cpp', 'document_routes.cpp', 'file_routes.cpp', 'uploaded_file.cpp']),

@@ -41,6 +41,7 @@ bool is_recorded_standalone(const route_match& match, int status) {
   if (!match.found) return false;
   const auto& to = *match.found;
   return (ops::is_about_identity(to.function) && to.method != "GET") || to.function == "delete_collection" || to.function == "delete_graph" ||
+         to.function == "restore_collection" ||
          to.function == "cleanup_empty_collections" || (to.permission == 'O' && to.method != "GET");
 }
 

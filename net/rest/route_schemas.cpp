@@ -188,7 +188,10 @@ constexpr route_schema schemas[] = {
     {"PUT /collections/{name}", "Collection", "{description?: string, hnsw|hnsw_config?: {ef_search: integer}, replication_factor?: integer, on_disk?: boolean,"
      " name|new_name?: string, dimension?: integer, metric|similarity_metric?: string, embedding_provider?: string, text_analysis?: TextAnalysis, write_consistency_factor?: integer}", ""},
     {"PATCH /collections/{name}", "Collection", "{owner_id: string}", ""},
-    {"DELETE /collections/{name}", "{message: string, success: boolean, vectors_deleted: integer, bytes_freed: integer}", "", ""},
+    {"DELETE /collections/{name}", "{message: string, success: boolean, vectors_deleted: integer, bytes_freed: integer, restorable_seconds: integer}", "", "purge?: boolean"},
+    {"GET /deleted_collections", "{collections: [{name: string, id: string, vector_count: integer, size_bytes: integer, deleted_at: string, purge_at: string}], total: integer}", "", ""},
+    {"POST /deleted_collections/{name}/restore", "{success: boolean, collection: string, vector_count: integer, size_bytes: integer}", "{id?: string, new_name?: string}", ""},
+    {"DELETE /deleted_collections/{name}", "{success: boolean, purged: integer}", "", "id?: string"},
     {"POST /collections/{name}/force-save", "{success: boolean, message: string, flushed: boolean}", "", ""},
     {"POST /collections/{name}/rename", "{old_name: string, new_name: string, alias_retained: boolean, status: string}", "{new_name: string}", ""},
     {"POST /collections/{name}/snapshot", "Snapshot", "", ""},

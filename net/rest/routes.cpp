@@ -58,6 +58,10 @@ constinit const route_group<handler_context> data_routes = {
      R"({"target_encoding":"sq8"})"},
     {"POST", "/collections/{name}/ttl", needs::manage, "set_collection_ttl", set_collection_ttl, "Set the TTL of points written from now on",
      R"({"ttl_secs":86400})"},
+    {"GET", "/deleted_collections", needs::read, "list_deleted_collections", list_deleted_collections, "List the deleted collections that can be restored", ""},
+    {"POST", "/deleted_collections/{name}/restore", needs::manage, "restore_collection", restore_collection, "Restore a deleted collection",
+     R"({"new_name":"restored"})"},
+    {"DELETE", "/deleted_collections/{name}", needs::manage, "delete_collection", purge_collection, "Remove a deleted collection for good", ""},
     // insert
     {"POST", "/insert", needs::write, "insert_text", insert_text, "Insert one text",
      R"({"collection":"docs","text":"Honeybees dance to tell the hive where the flowers are."})"},

@@ -62,7 +62,7 @@ result<void> state_machine::runner::operator()(const take_place_op& op) {
   const bool is_graph = op.name == graph_collection_name;
   graph_before_ = tenant_->now.graph;
   if (old) {
-    if (auto dropped = drop_collection(old, false); !dropped) return dropped;
+    if (auto dropped = drop_collection(*old); !dropped) return dropped;
     tx_.catalog.pop_back();  // told together with what comes
   } else if (!is_graph && !may_have_another_collection()) {
     return {};

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "storage/apply/account.hpp"
-#include "storage/apply/annex.hpp"
+#include "storage/apply/deleted_collection.hpp"
 #include "storage/apply/reported.hpp"
 #include "storage/apply/runner.hpp"
 #include "storage/apply/vector_rules.hpp"
@@ -225,16 +225,6 @@ result<void> state_machine::runner::change_alias(const change_aliases_op::change
   return {};
 }
 
-result<void> state_machine::runner::operator()(const delete_collection_op& op) {
-  if (collection_->aside()) {
-    drop_aside();
-    return {};
-  }
-  if (auto dropped = drop_collection(collection_, op.only_empty); !dropped || out_.code != ec::ok) return dropped;
-  out_.collection = *collection_;
-  return {};
-}
-
 result<void> state_machine::runner::operator()(const delete_unchanged_op& op) {
   std::uint64_t last_seqs = 0;
   for (std::uint32_t s = 0; s < collection_->config.shard_count; ++s) {
@@ -246,53 +236,6 @@ result<void> state_machine::runner::operator()(const delete_unchanged_op& op) {
   return (*this)(delete_collection_op{});
 }
 
-result<void> state_machine::runner::drop_collection(const std::shared_ptr<const collection_record>& record,
-                                                    bool only_empty) {
-  std::uint64_t bytes = 0;
-  const auto deleted_before = out_.deleted;
-  for (std::uint32_t s = 0; s < record->config.shard_count; ++s) {
-    // Counts come from this batch's writer if it has one: its changes are not in the store yet.
-    auto writer = tx_.shard(record, shard_id(s));
-    if (!writer) return writer.error();
-    auto kept = snapshot_bytes(tx_.overlay, keys_, record->id, shard_id(s));
-    if (!kept) return kept.error();
-    out_.deleted += (*writer)->counters().points;
-    out_.bytes_freed += (*writer)->counters().bytes + *kept;
-    bytes += (*writer)->counters().bytes;
-  }
-  if (only_empty && out_.deleted > 0) return refuse(ec::conflict, "The collection is not empty");
-  for (std::uint32_t s = 0; s < record->config.shard_count; ++s) {
-    tx_.forget({record->owner, record->id, shard_id(s)});
-    const auto [begin, end] = keys_.range(record->id, shard_id(s), 'z');
-    tx_.overlay.erase_range(meta, begin, end);
-  }
-  if (record->spread)
-    if (auto retired = retire_shards(*record->spread); !retired) return retired;
-  keep_collection(record->id);
-  release_objects(record->id);
-  if (tx_.history.on()) {
-    tx_.history.keep_dropped(*record, bytes);
-  } else {
-    const auto [begin, end] = keys_.collection_range(record->id);
-    tx_.overlay.erase_range(kv_family::points, begin, end);
-  }
-  tx_.overlay.erase(meta, keys_.name_record(record->config.name));
-  for (const auto& alias : record->aliases) tx_.overlay.erase(meta, keys_.name_record(alias));
-  tx_.overlay.erase(meta, keys_.collection_record(record->id));
-  if (record->config.is_graph()) {
-    out_.deleted = deleted_before;
-    tenant_->now.graph = {};
-    tenant_->graph_stamp = 0;
-  } else {
-    if (tenant_->now.collections > 0) --tenant_->now.collections;
-    ++tenant_->now.total.collections_deleted;
-    if (tx_.totals.collections > 0 && !is_annex(entry_.owner)) --tx_.totals.collections;
-  }
-  machine_.collections_.erase(keys_.collection_record(record->id));
-  tx_.catalog.push_back({*record, true});
-  return {};
-}
-
 result<void> state_machine::runner::operator()(const erase_tenant_op&) {
   // The nil tenant's keys hold the node's own records, too.
   if (entry_.owner.is_nil()) return refuse(ec::tenant_not_found);
@@ -301,10 +244,13 @@ result<void> state_machine::runner::operator()(const erase_tenant_op&) {
   drop_history();
   auto collections = collections_of(tx_.overlay, keys_);
   if (!collections) return collections.error();
-  for (auto& record : *collections)
-    if (auto dropped = drop_collection(std::make_shared<const collection_record>(std::move(record)), false); !dropped)
-      return dropped;
-  release_objects(collection_id{});
+  for (const auto& record : *collections)
+    if (auto dropped = drop_collection(record); !dropped) return dropped;
+  const auto deleted = deleted_collections_of(tx_.overlay, entry_.owner);
+  if (!deleted) return deleted.error();
+  for (const auto& one : *deleted)
+    if (auto purged = purge(one); !purged) return purged;
+  release_objects(collection_id{}, false);
   // Where the tenant's database could not be used it went first, with all that it held; the account still says how much that was.
   if (auto& now = tenant_->now; now.has_data()) {
     now.graph = {};

@@ -126,13 +126,13 @@ void state_machine::runner::set_state(bucket_object& object, object_state state)
   if (std::exchange(object.state, state) != state) object.since_ms = entry_.time_ms;
 }
 
-void state_machine::runner::release_objects(collection_id collection) {
+void state_machine::runner::release_objects(collection_id collection, bool kept) {
   for (auto& object : tenant_->objects) {
     if (object.is_garbage() || (collection != collection_id{} && object.collection != collection)) continue;
     if (object.state == object_state::uploading)
       set_state(object, object_state::abandoned);
     else
-      set_state(object, tx_.history.on() ? object_state::history : object_state::released);
+      set_state(object, kept ? object_state::history : object_state::released);
   }
 }
 

@@ -51,7 +51,8 @@ result<write_outcome> state_machine::runner::run() {
 
 result<void> state_machine::runner::run_parts() {
   const auto of_no_collection = [](const operation& op) {
-    return holds_one_of<create_collection_op, count_reads_op, begin_report_op, end_report_op, erase_tenant_op, hold_backups_op, build_aside_op, spread_op, offload_op>(op);
+    return holds_one_of<create_collection_op, count_reads_op, begin_report_op, end_report_op, erase_tenant_op, hold_backups_op, build_aside_op, spread_op, offload_op,
+                        deleted_collection_op>(op);
   };
   if (const auto policy = policy_in(entry_)) return set_history(*policy);
   if (usage_history::step_in(entry_) != nullptr) {

@@ -43,7 +43,7 @@ result<void> state_machine::runner::operator()(const replace_collection_op& op) 
     return refuse(ec::conflict, "The collection has too many aliases");
   std::ranges::sort(record.aliases);
 
-  if (auto dropped = drop_collection(old, false); !dropped) return dropped;
+  if (auto dropped = drop_collection(*old); !dropped) return dropped;
   tx_.catalog.pop_back();  // so that nobody finds the name without a collection
   tx_.overlay.erase(kv_family::meta, keys_.name_record(record.config.name));
   const auto id = tenant_keyspace::be64(record.id.value);

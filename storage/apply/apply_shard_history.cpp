@@ -30,7 +30,7 @@ result<void> state_machine::runner::change_shard_history(const spread_step& step
   if (step.what == spread_step::kind::archive) {
     // With history on, a deletion leaves the points.
     tx_.history.begin(entry_.owner, account.position + 1);
-    auto dropped = drop_collection(*record, false);
+    auto dropped = drop_collection(**record);
     tx_.history.take();
     return dropped;
   }

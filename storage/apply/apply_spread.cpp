@@ -76,7 +76,14 @@ result<void> state_machine::runner::operator()(const spread_op& op) {
   }
   if (step->what == kind::retire) state.now = phase::retired;
   if (step->what == kind::sweep) sweep_home(state);
-  if (step->what == kind::settle) settle_shards(*step, state);
+  if (step->what == kind::settle) {
+    const auto record = machine_.find_collection(tx_, entry_.owner, state.collection);
+    if (!record) return record.error();
+    // The shards of a deleted collection go on expiring points. They get no room, and only a restore bills what they hold.
+    if (!*record && std::ranges::any_of(step->lines, [](const auto& line) { return line.wants != holding{}; })) return refuse(ec::collection_not_found);
+    settle_shards(*step, state);
+    if (!*record) out_.inserted = out_.deleted = out_.bytes_added = out_.bytes_freed = 0;
+  }
   if (step->what == kind::finish)
     if (auto done = finish_spreading(*step, state); !done) return done;
   tx_.overlay.put(meta, keys_.spread_record(state.first), encode_spread_state(state));
@@ -238,12 +245,21 @@ void state_machine::runner::sweep_home(spread_state& state) {
   state.has_old_points = false;
 }
 
-result<void> state_machine::runner::retire_shards(const spread_place& of) {
+result<void> state_machine::runner::close_leases(const spread_place& of) {
   auto found = find_spread_state(tx_.overlay, entry_.owner, of.first);
   if (!found || !*found) return found ? result<void>() : found.error();
   auto& state = **found;
   tenant_->leased = tenant_->leased.beyond(leased_by(state));
   for (auto& shard : state.shards) shard.lease.open = false;
+  tx_.overlay.put(meta, keys_.spread_record(state.first), encode_spread_state(state));
+  return {};
+}
+
+result<void> state_machine::runner::retire_shards(const spread_place& of) {
+  if (auto closed = close_leases(of); !closed) return closed;
+  auto found = find_spread_state(tx_.overlay, entry_.owner, of.first);
+  if (!found || !*found) return found ? result<void>() : found.error();
+  auto& state = **found;
   keep_retired_shards(tx_.history, state);
   state.now = phase::retired;
   tx_.overlay.put(meta, keys_.spread_record(state.first), encode_spread_state(state));
@@ -313,7 +329,7 @@ result<void> state_machine::runner::drop_shard(collection_id id) {
     const auto [begin, end] = keys_.collection_range(id);
     tx_.overlay.erase_range(kv_family::points, begin, end);
   }
-  return *record ? drop_collection(*record, false) : result<void>();
+  return *record ? drop_collection(**record) : result<void>();
 }
 
 result<void> state_machine::runner::operator()(const shard_terms_op& op) {

@@ -8,13 +8,13 @@
 namespace waggle {
 
 ///   uploading ─▶ live ─▶ onloading ─▶ released
-///       │          └────────┴─▶ history ─▶ released
+///       │          └────────┴─▶ history ─▶ released, or live again
 ///       └─▶ abandoned
 enum class object_state : std::uint8_t {
   uploading,
   live,       ///< the only copy of its collection's points
   onloading,  ///< the same, while they return to the store
-  history,    ///< the collection is deleted, and point-in-time recovery may need it
+  history,    ///< the collection is deleted, and a restore or point-in-time recovery may need it
   released,   ///< any node may delete it
   abandoned,  ///< likewise, but its upload may still be running
 };

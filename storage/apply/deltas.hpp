@@ -27,6 +27,7 @@ struct catalog_change {
   collection_record record;
   bool dropped = false;
   std::optional<collection_record> replaced = {};  ///< went in the same moment
+  bool restorable = false;  ///< of a dropped one: its files stay, until a second change drops it without this flag
 };
 
 }  // namespace waggle

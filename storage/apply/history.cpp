@@ -4,6 +4,7 @@
 #include <limits>
 
 #include "base/codec.hpp"
+#include "storage/apply/deleted_collection.hpp"
 #include "storage/apply/late_changes.hpp"
 #include "storage/apply/records.hpp"
 #include "storage/apply/stored_point.hpp"
@@ -234,7 +235,7 @@ void history_writer::keep_dropped(const collection_record& record, std::uint64_t
 
 void history_writer::count_freed(std::uint64_t bytes, std::uint64_t stored, kept_history& kept) {
   if (!kept.extended || bytes == 0) return;
-  now_.freed = bytes;
+  now_.freed += bytes;
   kept.peak = kept.freed == 0 ? stored : std::max(kept.peak, stored);
   kept.freed += bytes;
 }
@@ -263,12 +264,14 @@ result<void> forget(write_overlay& overlay, const tenant_id& owner, const past_c
     const auto space = tenant_keyspace::of_verified_owner(owner);
     const auto distributed = overlay.get(meta, space.collection_record(id));
     if (!distributed) return distributed.error();
-    if (!*distributed) {
+    const auto deleted = find_deleted_collection(overlay, owner, id);
+    if (!deleted) return deleted.error();
+    if (!*distributed && !*deleted) {
       const auto [begin, end] = space.collection_range(id);
       overlay.erase_range(points, begin, end);
       continue;
     }
-    const auto record = decode_collection(**distributed);
+    const auto record = *deleted ? result<collection_record>((*deleted)->record) : decode_collection(**distributed);
     if (!record) return record.error();
     for (std::uint32_t s = 0; record->spread && s < record->config.shard_count; ++s) {
       const auto [begin, end] = space.range(id, shard_id(s), 'P');

@@ -9,6 +9,8 @@
 
 namespace waggle {
 
+struct deleted_collection;
+
 class state_machine::runner {
  public:
   runner(state_machine& machine, transaction& tx, const log_entry& entry)
@@ -22,7 +24,6 @@ class state_machine::runner {
   result<void> operator()(const create_collection_op& op);
   result<void> operator()(const update_collection_op& op);
   result<void> operator()(const rename_collection_op& op);
-  result<void> operator()(const delete_collection_op& op);
   result<void> operator()(const erase_tenant_op& op);
   result<void> operator()(const adopt_collection_uuid_op& op);
   result<void> operator()(const set_notes_op& op);
@@ -32,6 +33,9 @@ class state_machine::runner {
   result<void> operator()(const set_encoding_op& op);
   result<void> operator()(const change_vectors_op& op);
   result<void> operator()(const delete_unchanged_op& op);
+  // apply_deletion.cpp.
+  result<void> operator()(const delete_collection_op& op);
+  result<void> operator()(const deleted_collection_op& op);
   // Built aside: apply_aside.cpp.
   result<void> operator()(const build_aside_op& op);
   result<void> operator()(const carry_graph_op& op);
@@ -99,6 +103,7 @@ class state_machine::runner {
   void mirror(spread_state& state, shard_id shard, const shard_account& told);
   void settle_shards(const spread_step& step, spread_state& state);
   void sweep_home(spread_state& state);
+  result<void> close_leases(const spread_place& of);
   result<void> retire_shards(const spread_place& of);
   // In an annex:
   result<std::optional<shard_account>> account_of_shard(collection_id id);
@@ -117,9 +122,21 @@ class state_machine::runner {
   /// `descriptor`: of the object that has the points from now on; "": the store has them.
   result<void> change_tier(collection_id collection, std::string_view descriptor);
   void set_state(bucket_object& object, object_state state) const;
-  /// Of a collection that is being deleted; 0: of an erased tenant.
-  void release_objects(collection_id collection);
+  /// Of a collection that is being deleted; 0: of an erased tenant. `kept`: a restore or the history may need them.
+  void release_objects(collection_id collection, bool kept);
   result<void> refuse_as_offloaded();
+  // apply_deletion.cpp
+  result<holding> billed_size(const collection_record& record) const;
+  /// Takes it out of the catalog and the account. What it held is returned, and goes into the outcome.
+  result<holding> withdraw_collection(const collection_record& record);
+  /// Drops the data of a withdrawn one, or leaves it to the history. Returns the logical bytes of its points.
+  result<std::uint64_t> discard_collection(const collection_record& record);
+  /// Both at once.
+  result<void> drop_collection(const collection_record& record);
+  result<void> keep_deleted(std::uint64_t keep_ms);
+  result<void> make_room_for_deleted(std::uint64_t bytes);
+  result<void> purge(const deleted_collection& one);
+  result<void> restore(collection_record record, const std::string& name);
   // apply_graph.cpp
   bool about_graph() const { return collection_ && collection_->config.is_graph(); }
   bool may_change_graph(const operation& op) const;
@@ -170,8 +187,6 @@ class state_machine::runner {
   bool may_have_another_collection();
   void count_new_collection();
   void drop_aside();
-  /// What it held goes into the outcome.
-  result<void> drop_collection(const std::shared_ptr<const collection_record>& record, bool only_empty);
   /// Writes the changed record, and tells the live catalog.
   void put_collection(collection_record record);
   void store_collection(const std::string& key, collection_record& record);

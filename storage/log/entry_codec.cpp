@@ -18,6 +18,7 @@
 namespace waggle {
 namespace {
 constexpr std::uint8_t flag_lz4 = 1;
+constexpr std::uint8_t delete_only_empty = 1, delete_keeps = 2;
 constexpr std::size_t compress_bytes_min = 2048;  // LZ4 clears 16 KiB for each entry: most of an upsert's cost here
 constexpr std::size_t head_bytes = 10, sample_bytes = 16 << 10;
 
@@ -74,7 +75,11 @@ struct op_writer {
     put_optional(w, op.ef_search, [&](std::uint32_t v) { w.varint(v); });
     put_optional(w, op.replication_factor, [&](std::uint32_t v) { w.varint(v); });
   }
-  void operator()(const delete_collection_op& op) { w.fixed(static_cast<std::uint8_t>(op.only_empty)); }
+  void operator()(const delete_collection_op& op) {
+    w.fixed(static_cast<std::uint8_t>((op.only_empty ? delete_only_empty : 0) | (op.keep_ms != 0 ? delete_keeps : 0)));
+    if (op.keep_ms != 0) w.varint(op.keep_ms);
+  }
+  void operator()(const deleted_collection_op& op) { put_deleted_collection_op(w, op); }
   void operator()(const rename_collection_op& op) { w.text(op.new_name); }
   void operator()(const upsert_points_op& op) {
     constexpr std::size_t around_point = 32;  // lengths and flags, about
@@ -286,6 +291,11 @@ change_aliases_op get_change_aliases(byte_reader& r) {
   return op;
 }
 
+delete_collection_op get_delete_collection(byte_reader& r) {
+  const auto flags = r.fixed<std::uint8_t>();
+  return {(flags & delete_only_empty) != 0, (flags & delete_keeps) != 0 ? r.varint() : 0};
+}
+
 set_index_op get_set_index(byte_reader& r) {
   set_index_op op;
   for (auto* v : {&op.hnsw.m, &op.hnsw.ef_construction, &op.hnsw.ef_search}) *v = static_cast<std::uint32_t>(r.varint());
@@ -296,7 +306,7 @@ operation get_operation(byte_reader& r, std::uint8_t version) {
   switch (r.fixed<std::uint8_t>()) {
     case 0: return create_collection_op{decode_config(r)};
     case 1: return get_update_collection(r);
-    case 2: return delete_collection_op{r.fixed<std::uint8_t>() != 0};
+    case 2: return get_delete_collection(r);
     case 3: return rename_collection_op{std::string(r.text())};
     case 4: return upsert_points_op{get_points(r)};
     case 5: {
@@ -367,6 +377,7 @@ operation get_operation(byte_reader& r, std::uint8_t version) {
     case 42: return replace_collection_op{std::string(r.text())};
     case 43: return drop_replaced_op{std::string(r.text()), get_strings(r)};
     case 44: return get_offload(r);
+    case 45: return get_deleted_collection_op(r);
     default: r.fail(); return delete_collection_op{};
   }
 }

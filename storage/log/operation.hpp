@@ -10,6 +10,7 @@
 
 #include "base/ids.hpp"
 #include "storage/log/collection_config.hpp"
+#include "storage/log/deleted_collection_operation.hpp"
 #include "storage/log/document_operation.hpp"
 #include "storage/log/offload_operation.hpp"
 #include "storage/log/precondition.hpp"
@@ -32,6 +33,7 @@ struct update_collection_op {
 };
 struct delete_collection_op {
   bool only_empty = false;  ///< refuse (conflict) while it holds a point
+  std::uint64_t keep_ms = 0;  ///< it can be restored for so long (ADR 0140)
 };
 struct rename_collection_op {
   std::string new_name;
@@ -208,7 +210,7 @@ struct operation : std::variant<create_collection_op, update_collection_op, dele
                                delete_unchanged_op, hold_backups_op, build_aside_op, take_place_op, set_encoding_op, carry_graph_op,
                                spread_op, shard_terms_op, snapshot_indexes_op, snapshot_task_op, delete_snapshot_op, trim_changes_op,
                                filter_write_op, change_vectors_op, commit_graph_op, precondition_op, import_snapshot_op, document_op,
-                               replace_collection_op, drop_replaced_op, offload_op> {
+                               replace_collection_op, drop_replaced_op, offload_op, deleted_collection_op> {
   using variant::variant;
 };
 

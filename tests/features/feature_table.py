@@ -237,6 +237,28 @@ def archived_snapshots(tenant):
     client.ok("DELETE", path)
 
 
+def deleted_collections(tenant):
+    """One has been deleted all along, and `docs` is deleted and restored after the others have acted."""
+    client = tenant.client()
+    points = [] if "quotas" in tenant.features else [{"id": "a", "vector": [1, 0], "payload": {"text": MARKER}}]
+    shards = {"sharding": {"shard_count": 2}} if "distributed" in tenant.features else {}
+    client.ok("POST", "/collections", {"name": "old", "dimension": 2, **shards})
+    for point in points:
+        client.ok("POST", "/collections/old/points", {"points": [point]})
+    client.ok("DELETE", "/collections/old")
+    acted = yield
+    client = tenant.client()
+    if "erasure" in acted:
+        assert client.ok("GET", "/deleted_collections")["collections"] == []
+    else:
+        client.ok("POST", "/deleted_collections/old/restore")
+        stored = client.ok("GET", "/collections/old/vectors")["vectors"]
+        assert [one["payload"] for one in stored] == [one["payload"] for one in points]
+        client.ok("DELETE", "/collections/old?purge=true")
+    client.ok("DELETE", "/collections/docs")
+    client.ok("POST", "/deleted_collections/docs/restore")
+
+
 def backups(tenant):
     saved, backup = tenant.state, back_up(tenant.client(), format="json")
     yield
@@ -410,6 +432,7 @@ FEATURES = {
     "split": Feature(split, ("cluster", "split")),
     "crash": Feature(crash),
     "archived_snapshots": Feature(archived_snapshots),
+    "deleted_collections": Feature(deleted_collections),
     "backups": Feature(backups),
     "shared_backups": Feature(backups, ("shared_backups",)),
     "incremental_backups": Feature(incremental_backups),

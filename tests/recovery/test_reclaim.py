@@ -26,7 +26,7 @@ def test_deleting_frees_nine_tenths(node, kept):
     if kept:
         delete_points(client, "docs", range(kept, 2000))
     else:
-        client.ok("DELETE", "/collections/docs")
+        client.ok("DELETE", "/collections/docs?purge=true")
     Cluster.wait_until(lambda: full - stored_bytes(node) >= 0.9 * (full - empty) * (1 - kept / 2000), 120)
     node.kill9()
     client = node.start().client()

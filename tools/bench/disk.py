@@ -51,7 +51,7 @@ def measure(report: Report, build: str, whole: bool) -> None:
             pass
         full = allocated_bytes(root)
         if whole:
-            node.call("DELETE", "/collections/c")
+            node.call("DELETE", "/collections/c?purge=true")
         else:
             for ids in batches:
                 node.call("POST", "/batch_delete", {"collection": "c", "ids": [f"p{i}" for i in ids if i % 10]})

@@ -22,6 +22,7 @@
 #include "tools/wagglectl/moves.hpp"
 #include "tools/wagglectl/number_options.hpp"
 #include "tools/wagglectl/point_commands.hpp"
+#include "tools/wagglectl/deleted_collections.hpp"
 #include "tools/wagglectl/reembed_command.hpp"
 #include "tools/wagglectl/tenancy.hpp"
 #include "tools/wagglectl/tenant_arguments.hpp"
@@ -41,6 +42,7 @@ struct command_line {
   global_options global;
   create_options create;
   std::optional<reembed_command> reembed;
+  std::optional<deleted_collection_commands> deleted;
   std::optional<point_commands> points;
   doctor_options doctor;
   import_options import;
@@ -187,6 +189,8 @@ struct command_line {
     show->add_option("name", collection, "Name of the collection")->required();
     remove = collections->add_subcommand("delete", "Delete a collection and its points");
     remove->add_option("name", collection, "Name of the collection")->required();
+    remove->add_flag("--purge")->description("Delete it for good, so that it cannot be restored");
+    deleted.emplace(*collections);
     create_command = collections->add_subcommand("create", "Create a collection");
     create_command->add_option("name", create.name, "Name of the collection")->required();
     create_command->add_option("--dimension", create.dimension, "Dimension of your own vectors (default: the embedding provider's, or the node's)")
@@ -426,7 +430,8 @@ outcome<exit_code> dispatch(command_line& line, console& io, const environment& 
   if (line.lost->parsed()) return run_collections_lost(*context, line.listed_tenant, line.collection);
   if (line.snapshots->parsed()) return run_snapshots_list(*context, line.listed_tenant, line.collection);
   if (line.remove_snapshot->parsed()) return run_snapshots_delete(*context, line.listed_tenant, line.collection, line.snapshot_id);
-  if (line.remove->parsed()) return run_collections_delete(*context, line.collection);
+  if (line.remove->parsed()) return run_collections_delete(*context, line.collection, (*line.remove)["--purge"]->as<bool>());
+  if (line.deleted->parsed()) return line.deleted->run(*context);
   if (line.collections->parsed()) return run_collections_list(*context, line.listed_tenant);
   if (line.points->parsed()) return line.points->run(*context);
   if (line.audit_verify_command->parsed()) return run_audit_verify(*context, line.audit_verify);

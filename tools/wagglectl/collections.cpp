@@ -105,24 +105,26 @@ outcome<exit_code> run_collections_create(command_context& context, const create
   return exit_code::ok;
 }
 
-outcome<exit_code> run_collections_delete(command_context& context, const std::string& name) {
+outcome<exit_code> run_collections_delete(command_context& context, const std::string& name, bool purge) {
   if (auto valid = check_name(name); !valid) return valid.error();
   auto api = context.api();
   // Asked first, so that the question can say what is at stake and a wrong name is no question at all.
   auto found = api.get(target_of(name));
   if (!found) return found.error();
-  const std::string stake = "'" + printable(name) + "' with " + collection_cell((*found)["vector_count"]) + " vectors";
+  const std::string stake = "'" + printable(name) + "' with " + collection_cell((*found)["vector_count"]) + " vectors" + (purge ? " for good" : "");
   if (context.global.dry_run) {
     context.io.out << "would delete " << stake << '\n';
     return exit_code::ok;
   }
   if (auto agreed = confirm(context.io, "Delete " + stake, context.global.yes); !agreed) return agreed.error();
-  auto root = api.del(target_of(name));
+  auto root = api.del(target_of(name) + (purge ? "?purge=true" : ""));
   if (!root) return root.error();
   if (context.json())
     context.io.out << root->to_text() << '\n';
   else
     context.io.out << "deleted " << stake << '\n';
+  if (std::uint64_t seconds = 0; !context.json() && (*root)["restorable_seconds"].get_uint64(seconds) && seconds > 0)
+    context.io.err << "To undo this: wagglectl collections restore " << printable(name) << '\n';
   return exit_code::ok;
 }
 

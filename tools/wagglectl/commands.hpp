@@ -26,7 +26,7 @@ outcome<exit_code> run_collections_list(command_context& context, const std::str
 outcome<exit_code> run_collections_show(command_context& context, const std::string& name);
 outcome<exit_code> run_collections_lost(command_context& context, const std::string& tenant, const std::string& name);
 outcome<exit_code> run_collections_create(command_context& context, const create_options& options);
-outcome<exit_code> run_collections_delete(command_context& context, const std::string& name);
+outcome<exit_code> run_collections_delete(command_context& context, const std::string& name, bool purge);
 outcome<exit_code> run_snapshots_list(command_context& context, const std::string& tenant, const std::string& name);
 outcome<exit_code> run_snapshots_delete(command_context& context, const std::string& tenant, const std::string& name, const std::string& id);
 outcome<exit_code> run_doctor(command_context& context, const doctor_options& options);

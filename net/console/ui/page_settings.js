@@ -27,7 +27,7 @@ function deleteCollection(context, collection) {
     location.hash = "#/collections";
     toast(`${name} was deleted`);
   };
-  const consequence = `${name} and its ${plural(points, "point")} are deleted for good.`;
+  const consequence = `${name} and its ${plural(points, "point")} are deleted. For a limited time, "wagglectl collections restore" can undo this.`;
   confirmAction({ title: "Delete this collection?", consequence, verb: "Delete collection", typed: name, action });
 }
 

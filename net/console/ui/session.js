@@ -26,7 +26,7 @@ const CLASSES = { ADMIN: "RWDCTO", READ_WRITE: "RWDC", READ_ONLY: "R", read: "R"
 /** @type {Record<string, string[]>} */
 const FUNCTIONS = {
   create_collection: ["create_collection"],
-  delete_collection: ["delete_collection"],
+  delete_collection: ["delete_collection", "restore_collection"],
   manage_api_keys: ["auth.keys.*"],
   view_logs: ["audit.read"],
 };

@@ -12,6 +12,7 @@ struct collection_default_settings {
   std::string quantization;
   std::uint32_t hnsw_m = 0, hnsw_ef_construction = 0, hnsw_ef_search = 0;
   float recall_target = 0;  ///< `search.recall_target`; 0 = searches are not sampled
+  std::uint32_t keep_deleted_seconds = 0;
 };
 
 }  // namespace waggle

@@ -262,6 +262,7 @@ settings config::settings() const {
   s.backpressure.queue_high_water = size("backpressure.upsert_queue_high_water");
   s.backpressure.queue_hard_limit = size("backpressure.hard_limit");
   s.backpressure.retry_after_seconds = whole("backpressure.retry_after_seconds");
+  s.collections.keep_deleted_seconds = u32("collections.keep_deleted_seconds");
   s.collections.dimension = u32("collections.defaults.dimension");
   s.collections.metric = text("collections.defaults.metric");
   s.collections.embedding_provider = text("collections.defaults.embedding_provider");

@@ -201,6 +201,7 @@ constexpr std::array table{
     key_spec{.path = "tenancy.encryption.key_file", .nullable = true},
     key_spec{.path = "tenancy.encryption.key_command", .nullable = true},
 
+    key_spec{.path = "collections.keep_deleted_seconds", .kind = duration, .fallback = "604800", .unit = "s", .max = year_s},
     key_spec{.path = "collections.defaults.dimension", .kind = integer, .fallback = "512", .min = 1,
              .max = limits::dimension_max},
     key_spec{.path = "collections.defaults.metric", .kind = choice, .fallback = "cosine",
@@ -230,7 +231,7 @@ constexpr std::array table{
     key_spec{.path = "backup.max_backups_per_user", .kind = integer, .fallback = "10", .max = 100000},
     key_spec{.path = "backup.max_backup_age_hours", .kind = duration, .fallback = "0", .unit = "h", .max = 87600},
     key_spec{.path = "backup.compression_enabled", .kind = boolean, .fallback = "true"},
-    key_spec{.path = "backup.compression_level", .kind = integer, .fallback = "6", .min = 1, .max = 9},
+    key_spec{.path = "backup.compression_level", .kind = integer, .fallback = "1", .min = 1, .max = 9},
     key_spec{.path = "backup.max_upload_mb", .kind = size, .fallback = "1024", .unit = "MiB", .min = 1,
              .max = 1 << 20},
     key_spec{.path = "backup.max_unpacked_gb", .kind = size, .fallback = "64", .unit = "GiB", .min = 1,

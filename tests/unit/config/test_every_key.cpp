@@ -191,7 +191,7 @@ TEST_CASE("the table holds every key that the contract lists") {
       "tenancy.export_dir tenancy.encryption.enabled tenancy.encryption.key_file tenancy.encryption.key_command "
       "collections.defaults.dimension collections.defaults.metric collections.defaults.embedding_provider "
       "collections.defaults.quantization collections.defaults.hnsw.m collections.defaults.hnsw.ef_construction "
-      "collections.defaults.hnsw.ef_search durability.fsync durability.group_commit_us durability.store_vectors_once durability.stage_writes backup.enabled "
+      "collections.keep_deleted_seconds collections.defaults.hnsw.ef_search durability.fsync durability.group_commit_us durability.store_vectors_once durability.stage_writes backup.enabled "
       "durability.request_ids_seconds durability.request_ids_mb durability.scrub_interval_seconds durability.scrub_mb_per_second upgrade.finalize_after_seconds "
       "backup.backup_dir "
       "backup.max_backups_per_user backup.max_backup_age_hours backup.compression_enabled backup.compression_level "

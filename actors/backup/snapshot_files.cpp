@@ -187,6 +187,9 @@ backup_reply<std::string> snapshot_files::run_upload(const snapshot_upload& give
       if (cleared) cleared = co_await with_.entries.drop(one);
   }
   if (cleared) static_cast<void>(co_await journal_.end_job(user, std::nullopt, nullptr, &mine));
+  // Only a new leader drops the collection that was being built.
+  if (!swapped && swapped.error().code == ec::collection_not_found)
+    co_return failure(ec::not_ready, "The tenant's leader has changed, and nothing was restored; upload again");
   if (!swapped) co_return swapped.error();
   co_return std::string();
 }

@@ -14,6 +14,7 @@ namespace {
 reply<write_outcome> change_deleted(context& c, deleted_collection_op op) {
   for (const auto* name : {&op.name, &op.new_name})
     if (auto may = name->empty() ? result<void>() : c.scope.may_use(*name); !may) co_return may.error();
+  if (op.name == graph_collection_name) co_return no_deleted_collection(op.name, op.which);
   if (!format_gate::allows(format_gate::release_0_4))
     co_return format_gate::not_finalized("Keeping deleted collections");
   auto name = op.name;

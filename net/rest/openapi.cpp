@@ -41,6 +41,7 @@ std::string_view example_of_part(std::string_view path, std::string_view part) {
       {"/migration/", "44444444-4444-4444-8444-444444444444"}, {"/snapshots/", "55555555-5555-4555-8555-555555555555"},
       {"/backups/", "66666666-6666-4666-8666-666666666666"}, {"/jobs/", "66666666-6666-4666-8666-666666666666"}, {"/ui/", "main.js"},
       {"/exports/", "nightly"}, {"/exports/{export}/", "manifest.json"},
+      {"/deleted_collections/", "drafts"},
       {"/transactions/", "77777777-7777-4777-8777-777777777777"}, {"/indexes/", "faces"}, {"/statements/", "my-correlation-id"}};
   const auto before = path.substr(0, path.find("{" + std::string(part) + "}"));
   for (const auto& [word, value] : values)

@@ -3,6 +3,7 @@
 #include <map>
 #include <string>
 
+#include "net/rest/deleted_collection_schemas.hpp"
 #include "net/rest/document_schemas.hpp"
 #include "net/rest/graph_schemas.hpp"
 #include "net/rest/main_schemas.hpp"
@@ -189,9 +190,6 @@ constexpr route_schema schemas[] = {
      " name|new_name?: string, dimension?: integer, metric|similarity_metric?: string, embedding_provider?: string, text_analysis?: TextAnalysis, write_consistency_factor?: integer}", ""},
     {"PATCH /collections/{name}", "Collection", "{owner_id: string}", ""},
     {"DELETE /collections/{name}", "{message: string, success: boolean, vectors_deleted: integer, bytes_freed: integer, restorable_seconds: integer}", "", "purge?: boolean"},
-    {"GET /deleted_collections", "{collections: [{name: string, id: string, vector_count: integer, size_bytes: integer, deleted_at: string, purge_at: string}], total: integer}", "", ""},
-    {"POST /deleted_collections/{name}/restore", "{success: boolean, collection: string, vector_count: integer, size_bytes: integer}", "{id?: string, new_name?: string}", ""},
-    {"DELETE /deleted_collections/{name}", "{success: boolean, purged: integer}", "", "id?: string"},
     {"POST /collections/{name}/force-save", "{success: boolean, message: string, flushed: boolean}", "", ""},
     {"POST /collections/{name}/rename", "{old_name: string, new_name: string, alias_retained: boolean, status: string}", "{new_name: string}", ""},
     {"POST /collections/{name}/snapshot", "Snapshot", "", ""},
@@ -491,7 +489,7 @@ std::span<const named_schema> named_schemas() {
 const route_schema& schema_of(const route& r) {
   static const auto by_route = [] {
     std::map<std::string, const route_schema*> all;
-    static const auto listed = with_graph_routes(with_usage_routes(with_document_routes(schemas)));
+    static const auto listed = with_graph_routes(with_usage_routes(with_deleted_collection_routes(with_document_routes(schemas))));
     for (const auto& s : listed) all.emplace(s.route, &s);
     return all;
   }();

@@ -134,11 +134,7 @@ result<void> state_machine::runner::operator()(const deleted_collection_op& op) 
   std::erase_if(*matches, [&op](const deleted_collection& one) {
     return one.record.config.name != op.name || (op.which != collection_id{} && one.record.id != op.which);
   });
-  if (matches->empty()) {
-    const auto with_id = op.which == collection_id{} ? "" : " with id " + to_string(op.which);
-    return refuse(ec::collection_not_found, "There is no deleted collection '" + op.name + "'" + with_id +
-                                                "; it was purged or restored, or never deleted");
-  }
+  if (matches->empty()) return refuse(ec::collection_not_found, no_deleted_collection(op.name, op.which).message);
   if (op.what == deleted_collection_op::action::restore) return restore(std::move(matches->back().record), op.new_name);
   for (const auto& one : *matches) {
     if (auto purged = purge(one); !purged) return purged;

@@ -52,6 +52,12 @@ result<deleted_collection> decode_deleted_collection(std::string_view bytes) {
   return one;
 }
 
+failure no_deleted_collection(const std::string& name, collection_id id) {
+  const auto with_id = id == collection_id{} ? "" : " with id " + to_string(id);
+  return {ec::collection_not_found,
+          "There is no deleted collection '" + name + "'" + with_id + "; it was purged or restored, or never deleted"};
+}
+
 result<std::vector<deleted_collection>> deleted_collections_of(const write_overlay& store, const tenant_id& owner) {
   result<std::vector<deleted_collection>> all = std::vector<deleted_collection>();
   const auto take = [&all](std::string_view, std::string_view value) {

@@ -25,6 +25,9 @@ std::string deleted_collection_key(const tenant_id& owner, collection_id id);
 std::string encode_deleted_collection(const deleted_collection& one);
 result<deleted_collection> decode_deleted_collection(std::string_view bytes);
 
+/// `id` 0: any of that name.
+failure no_deleted_collection(const std::string& name, collection_id id);
+
 /// In the order of their deletion.
 result<std::vector<deleted_collection>> deleted_collections_of(const write_overlay& store, const tenant_id& owner);
 result<std::optional<deleted_collection>> find_deleted_collection(const write_overlay& store, const tenant_id& owner,

@@ -5,6 +5,7 @@
 #include "base/checksum.hpp"
 #include "base/codec.hpp"
 #include "base/limits.hpp"
+#include "storage/log/deletion_codec.hpp"
 #include "storage/log/document_codec.hpp"
 #include "storage/log/entry_prefix.hpp"
 #include "storage/log/entry_version.hpp"
@@ -18,7 +19,6 @@
 namespace waggle {
 namespace {
 constexpr std::uint8_t flag_lz4 = 1;
-constexpr std::uint8_t delete_only_empty = 1, delete_keeps = 2;
 constexpr std::size_t compress_bytes_min = 2048;  // LZ4 clears 16 KiB for each entry: most of an upsert's cost here
 constexpr std::size_t head_bytes = 10, sample_bytes = 16 << 10;
 
@@ -75,10 +75,7 @@ struct op_writer {
     put_optional(w, op.ef_search, [&](std::uint32_t v) { w.varint(v); });
     put_optional(w, op.replication_factor, [&](std::uint32_t v) { w.varint(v); });
   }
-  void operator()(const delete_collection_op& op) {
-    w.fixed(static_cast<std::uint8_t>((op.only_empty ? delete_only_empty : 0) | (op.keep_ms != 0 ? delete_keeps : 0)));
-    if (op.keep_ms != 0) w.varint(op.keep_ms);
-  }
+  void operator()(const delete_collection_op& op) { put_delete_collection(w, op); }
   void operator()(const deleted_collection_op& op) { put_deleted_collection_op(w, op); }
   void operator()(const rename_collection_op& op) { w.text(op.new_name); }
   void operator()(const upsert_points_op& op) {
@@ -289,11 +286,6 @@ change_aliases_op get_change_aliases(byte_reader& r) {
     c.collection = r.text();
   }
   return op;
-}
-
-delete_collection_op get_delete_collection(byte_reader& r) {
-  const auto flags = r.fixed<std::uint8_t>();
-  return {(flags & delete_only_empty) != 0, (flags & delete_keeps) != 0 ? r.varint() : 0};
 }
 
 set_index_op get_set_index(byte_reader& r) {

@@ -1,6 +1,6 @@
 shard_lib = static_library('waggle_shard',
   custom_target(kwargs: core_unit, output: 'vector_search.unity.cpp', input: [
-    'candidate_pool.cpp', 'ef_choice.cpp', 'ranking.cpp', 'recall_sampler.cpp', 'scatter.cpp', 'search_plan.cpp',
+    'candidate_pool.cpp', 'duplicate_scan.cpp', 'ef_choice.cpp', 'ranking.cpp', 'recall_sampler.cpp', 'scatter.cpp', 'search_plan.cpp',
     'shared_scan.cpp', 'sketch_excerpts.cpp', 'vector_search.cpp']),
   custom_target(kwargs: core_unit, output: 'value_reads.unity.cpp', input: [
     'facets.cpp', 'indexed_values.cpp', 'ordered_rows.cpp']),

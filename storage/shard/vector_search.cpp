@@ -24,6 +24,7 @@
 #include "storage/index/checked_graph.hpp"
 #include "storage/index/row_sketch.hpp"
 #include "storage/shard/candidate_pool.hpp"
+#include "storage/shard/duplicate_scan.hpp"
 #include "storage/shard/ef_choice.hpp"
 #include "storage/shard/match_scan.hpp"
 #include "storage/shard/paging.hpp"
@@ -145,7 +146,7 @@ class vector_search {
     if (!walked) {
       const stopwatch scanning(query_.time);
       if (is_mostly_identical)
-        scan_distinct(p, graph->duplicates());
+        explain_.distances += duplicate_scan{parts_[p], p, prepared_, query_.limit, accept_, ranking_}.offer_all(graph->duplicates());
       else if (is_pooled(parts_[p]))
         explain_.distances += ef_ != 0 && (bounds.ef == 0 || parts_[p].selected) ? pool_.scan(p, ef_) : pool_.scan_thoroughly(p);
       else if ((parts_[p].selected || is_thinned(parts_[p])) && !scans_all_codes(parts_[p]))
@@ -251,34 +252,8 @@ class vector_search {
       ++explain_.walks_abandoned;
       return false;
     }
-    for (const auto& group : graph.duplicates().groups()) offer_identical(p, s.block, group);
+    explain_.distances += duplicate_scan{part, p, prepared_, query_.limit, accept_, ranking_}.offer_groups(graph.duplicates());
     return true;
-  }
-
-  /// Exact, with one distance for each different vector.
-  void scan_distinct(std::uint32_t p, const duplicate_rows& duplicates) {
-    const auto& part = parts_[p];
-    const auto block = part.rows().stretch_at(0).block;
-    for (const auto& group : duplicates.groups()) offer_identical(p, block, group);
-    const auto& rows = *duplicates.few_others();
-    std::vector<float> distances(rows.size());
-    distances_to(block, prepared_, rows.data(), rows.size(), distances.data());
-    explain_.distances += rows.size();
-    for (std::size_t i = 0; i < rows.size(); ++i)
-      if (ranking_.wants(distances[i]) && part.visible(rows[i]) && accept_(part, rows[i])) ranking_.offer(p, rows[i], distances[i]);
-  }
-
-  /// `rows` have one vector and are in the order of their ids, so only the first matches can be hits.
-  void offer_identical(std::uint32_t p, const vector_block& block, std::span<const std::uint32_t> rows) {
-    float distance = 0;
-    distances_to(block, prepared_, rows.data(), 1, &distance);
-    ++explain_.distances;
-    if (!ranking_.wants(distance)) return;
-    for (std::size_t i = 0, offered = 0; i < rows.size() && offered < query_.limit; ++i) {
-      if (!parts_[p].visible(rows[i]) || !accept_(parts_[p], rows[i])) continue;
-      ranking_.offer(p, rows[i], distance);
-      ++offered;
-    }
   }
 
   /// False when the walk found fewer rows than the part owes.

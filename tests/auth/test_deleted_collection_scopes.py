@@ -9,8 +9,8 @@ def test_a_key_restores_and_purges_within_its_scopes(world):
     # The name is now an alias of a collection that the key may use.
     alias = {"create_alias": {"collection_name": "mine", "alias_name": "secret"}}
     root.ok("POST", "/qdrant/collections/aliases", {"actions": [alias]})
-    scopes = [{"collection": name, "permissions": ["read", "delete_collection"]} for name in ("mine", "free")]
-    client = world.key_client(scopes=scopes)
+    scopes = [{"collection": name, "permissions": ["READ_WRITE"]} for name in ("mine", "free")]
+    client = world.key_client(permissions=["READ_WRITE"], scopes=scopes)
     assert client.ok("GET", "/deleted_collections")["collections"] == []
     assert client.post("/deleted_collections/secret/restore", {"new_name": "free"}).status == 404
     assert client.delete("/deleted_collections/secret").status == 404

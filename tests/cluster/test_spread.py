@@ -61,7 +61,7 @@ def test_each_node_holds_its_share_and_none_when_it_is_deleted(company):
     client.seal("large")
     assert any(annexes(node, world) for node in cluster.nodes)
     assert_alike(cluster)
-    client.ok("DELETE", "/collections/large")
+    client.ok("DELETE", "/collections/large?purge=true")
     cluster.wait_until(lambda: not any(annexes(node, world) for node in cluster.nodes))
     make_spread(cluster, client, "large", 3)
     assert not points_of(client, "large") and replicas(cluster).keys() == set(groups)

@@ -95,6 +95,10 @@ class Alone:
             if client.get("/collections/handbook").status == 404:
                 client.ok("POST", "/collections", {"name": "handbook", "embedding_provider": "bm25"})
             client.ok("PUT", "/collections/handbook/documents/bees.md", {"text": "Bees dance."})
+        if example.path.startswith("/deleted_collections/"):
+            client.delete("/collections/restored")
+            client.ok("POST", "/collections", {"name": "drafts", "dimension": 4})
+            client.ok("DELETE", "/collections/drafts")
         if example.function == "create_collection":
             client.ok("DELETE", "/collections/docs")
         if example.function in ("restore_snapshot", "delete_snapshot", "backup.download"):

@@ -131,7 +131,7 @@ def test_who_polls_a_rebuild_is_answered_while_it_finds_damage(node, route, body
             node.client().ok("POST", "/collections/docs/reencode", {"target_encoding": "sq8"})
             for one in polls:
                 one.result()
-        clients[0].ok("DELETE", "/collections/docs")
+        clients[0].ok("DELETE", "/collections/docs?purge=true")
         eventually(lambda: not list(node.data_dir.glob("*/*/*/*.segment")))
 
 

@@ -27,13 +27,14 @@ def names(text):
 
 
 READS = names("""accounts list, audit tail, audit verify, backup jobs, backup list, backup restore-points, backup show,
-    backup verify, cluster backup list, cluster backup show, cluster backup verify, collections list, collections lost,
+    backup verify, cluster backup list, cluster backup show, cluster backup verify, collections deleted,
+    collections list, collections lost,
     collections show, collections snapshots, completion, doctor, graph stats, hub keys list, hub keys show, keys list,
     members, migrate scan, migrate status, query, shards, status, tenancy decrypt, tenant list, tenant show,
     tenant tiers, upgrade status, usage, version""")
 ADDS = names("""add-groups, backup consolidate, backup create, backup drill, backup upload, cluster backup create,
     cluster restore, collections create, hub keys create, init, join, keys create, migrate execute, migrate plan,
-    tenant create, tenant export, token create""")
+    collections restore, tenant create, tenant export, token create""")
 KEEPS_THE_DATA = names("""backup job, backup schedule, cluster backup cancel, compact, drain, failover, keys rotate,
     move, rebalance, resync, scrub, tenancy convert, tenancy encrypt, tenancy rotate-key, tenant hibernate,
     tenant ip-lists, tenant offload, tenant onload, tenant project, tenant quota, tenant rename, tenant resume,
@@ -50,6 +51,7 @@ ASKS = {
     "cluster backup delete": ID,
     "collections delete": "docs",
     "collections delete-snapshot": f"docs {ID}",
+    "collections purge": "docs",
     "collections reembed": "docs --embedding-provider none",
     "hub keys revoke": ID,
     "keys revoke": ID,
@@ -64,6 +66,7 @@ ASKS = {
 }
 ASKS_OFFLINE = {"recover"}
 ANY_OBJECT = {"name": "docs", "vector_source": "client", "state": "pending", "nodes": [{"id": "2", "name": "n2"}]}
+DELETED = {"collections": [{"name": "docs"}]}
 
 
 @pytest.fixture
@@ -78,7 +81,7 @@ def mock_node():
             self.rfile.read(int(self.headers.get("Content-Length", 0)))
             if self.command != "GET":
                 self.server.changes.append(self.path)
-            body = json.dumps(ANY_OBJECT).encode()
+            body = json.dumps(DELETED if self.path == "/deleted_collections" else ANY_OBJECT).encode()
             self.send_response(200 if self.command == "GET" else 403)
             self.send_header("Content-Length", str(len(body)))
             self.send_header("Connection", "close")

@@ -23,6 +23,12 @@ def test_restore_without_tenants(shell):
     assert len(shell.ctl("cluster backup list")["backups"]) == 1
 
 
+def test_undoing_a_deletion(shell):
+    start_node(shell)
+    shell.run(block("backup", "collections restore"))
+    assert contents(shell) == {"drafts": []}
+
+
 def test_backups(shell):
     start_node(shell)
     write(shell, "docs", "a")

@@ -61,7 +61,7 @@ def test_recovery_reaches_a_collection_that_was_deleted_in_the_bucket(start_worl
     before, position = contents(tenant.points()), client.ok("GET", "/hub/restore-points")["latest"]["lsn"]
     upsert(client, "docs", -vectors[:50], first=280)
     tenant.offload()
-    client.ok("DELETE", "/collections/docs")
+    client.ok("DELETE", "/collections/docs?purge=true")
     world.node.restart()
     restore_over(tenant.client(), lsn=position)
     assert contents(tenant.points()) == before and len(mock_bucket.objects()) == 1

@@ -120,7 +120,7 @@ def test_the_catalog_needs_no_bucket(world):
     client.ok("POST", "/collections/docs/rename", {"new_name": "notes"})
     assert tenant.tier("notes") == "bucket" and not world.bucket.requests
     (snapshot,) = client.ok("GET", "/collections/notes/snapshots")["snapshots"]
-    client.ok("DELETE", "/collections/notes")
+    client.ok("DELETE", "/collections/notes?purge=true")
     assert not [method for method, path in world.bucket.requests if method == "GET" and "?" not in path]
     world.wait_until_bucket_is_empty()
     client.ok("DELETE", f"/collections/notes/snapshots/{snapshot['id']}")

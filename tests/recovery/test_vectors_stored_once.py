@@ -60,7 +60,7 @@ def test_merges_and_deletes_free_the_replaced_file(node, rows):
     check(client, rows | changed)
     Qdrant(client).ok("PUT", "/collections/docs/snapshots/recover", {"location": snapshot})
     check(client, rows)
-    client.ok("DELETE", "/collections/docs")
+    client.ok("DELETE", "/collections/docs?purge=true")
     client.ok("DELETE", f"/collections/docs/snapshots/{snapshot}")
     Cluster.wait_until(lambda: stored_bytes(node) < RAW_BYTES / 10, 120)
 

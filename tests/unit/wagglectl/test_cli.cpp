@@ -313,7 +313,7 @@ TEST_CASE("completion: bash completes commands, options and values") {
   };
   CHECK(complete("wagglectl st", 1) == "status\n");
   CHECK(complete("wagglectl --output j", 2) == "json\n");
-  CHECK(complete("wagglectl --endpoint http://x collections d", 4) == "delete delete-snapshot\n");
+  CHECK(complete("wagglectl --endpoint http://x collections d", 4) == "delete deleted delete-snapshot\n");
   CHECK(complete("wagglectl import --form", 2) == "--format\n");
   CHECK(complete("wagglectl import --format n", 3) == "npy npz\n");
   CHECK(complete("wagglectl completion z", 2) == "zsh\n");

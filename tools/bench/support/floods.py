@@ -65,6 +65,14 @@ class Flood:
         if DOCUMENT_ROUTE.search(self.name):
             document = Request("PUT", "/collections/handbook/documents/bees.md", json.dumps({"text": words(size)}))
             return [Request("DELETE", "/collections/handbook"), creation("handbook"), document]
+        if "/deleted_collections/" in self.name:
+            points = Request("POST", "/collections/drafts/points", upsert(size).body)
+            return [
+                Request("DELETE", "/collections/restored"),
+                creation("drafts"),
+                points,
+                Request("DELETE", "/collections/drafts"),
+            ]
         if self.function == "create_collection":
             return [Request("DELETE", "/collections/docs")]
         if self.function == "delete_collection":

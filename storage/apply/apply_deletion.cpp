@@ -23,7 +23,7 @@ result<holding> state_machine::runner::billed_size(const collection_record& reco
 }
 
 result<holding> state_machine::runner::withdraw_collection(const collection_record& record) {
-  const auto size = billed_size(record);
+  auto size = billed_size(record);
   if (!size) return size.error();
   keep_collection(record.id);
   tx_.overlay.erase(kv_family::meta, keys_.name_record(record.config.name));

@@ -21,8 +21,10 @@ operation draw_operation(timeline& time) {
                                                                       {snapshot, 2},
                                                                       {restore, 1}});
   auto drawn = time.between(0, 99);
-  for (const auto& [what, percent] : percents)
-    if ((drawn -= percent) < 0) return what;
+  for (const auto& [what, percent] : percents) {
+    if (drawn < percent) return what;
+    drawn -= percent;
+  }
   return drop;
 }
 

@@ -29,7 +29,9 @@ POINTS = 9000
 
 
 def build_step(source, command):
-    run("bash", "-ec", f"source tools/dev/ccache.env; {command}", cwd=source)
+    """With Debian's compiler, as for the package: the clean root has only Debian's C++ library."""
+    debian = "PATH=/usr/bin:$PATH; export LD_LIBRARY_PATH=/usr/lib/$(g++ -print-multiarch)"
+    run("bash", "-ec", f"{debian}; source tools/dev/ccache.env; {command}", cwd=source)
 
 
 def compile_commands(build):

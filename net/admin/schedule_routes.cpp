@@ -48,7 +48,7 @@ backup_schedule read_schedule(tenant_backup_context& c, decoder& d, const backup
   if (s.daily_minute.has_value() == (s.every_hours > 0)) d.refuse("every_hours", "is required unless daily_at is given; send exactly one of them");
   const auto format = d.optional_text({"format"}), mode = d.optional_text({"mode"});
   s.incremental = stays("mode") ? present.incremental : mode == "incremental";
-  s.native = s.incremental || (stays("format") ? present.native : format == "native");
+  s.native = s.incremental || (stays("format") ? present.native : format != "json");
   if (format && format != "json" && format != "native") d.refuse("format", "must be json or native");
   if (mode && mode != "full" && mode != "incremental") d.refuse("mode", "must be full or incremental");
   if (s.incremental && format == "json") d.refuse("format", "must be native for incremental backups");

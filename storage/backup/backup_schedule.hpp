@@ -12,7 +12,7 @@ struct backup_schedule {
   tenant_id user;
   std::uint32_t every_hours = 0;            ///< 0: once a day
   std::optional<std::uint32_t> daily_minute;  ///< of the day in UTC, when it is once a day
-  bool native = false, incremental = false;
+  bool native = true, incremental = false;
   std::uint32_t full_every = 1;  ///< of incremental ones each so manieth has everything
   std::size_t keep = 0;          ///< so many of those that it made; 0: all that the node keeps
   std::optional<std::vector<std::string>> collections;  ///< bare names; none: all

@@ -107,6 +107,6 @@ def test_the_command_line(client, ctl):
     ctl("backup", "schedule", "--full-every", "3")
     assert [schedule(client)[name] for name in ("every_hours", "mode", "full_every", "keep")] == [24, "incremental", 3, 8]
     ctl("backup", "schedule", "--clear", "--keep", "2")
-    assert [schedule(client)[name] for name in ("every_hours", "mode", "format", "keep")] == [24, "full", "json", 2]
+    assert [schedule(client)[name] for name in ("every_hours", "mode", "format", "keep")] == [24, "full", "native", 2]
     ctl("backup", "schedule", "--off")
     assert schedule(client) is None

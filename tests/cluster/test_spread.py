@@ -142,7 +142,7 @@ def test_a_leader_that_dies_while_it_spreads_one_loses_nothing(company):
         leader.start()
         assert len(points_of(client, name)) == client.ok("GET", "/cluster/usage")["vectors"] == 30001
         client.seal(name)
-        client.ok("DELETE", f"/collections/{name}")
+        client.ok("DELETE", f"/collections/{name}?purge=true")
         return cut_short
     cluster.wait_until(is_cut_short, 300)
     cluster.wait_until(lambda: not any(annexes(node, world) for node in cluster.nodes))

@@ -40,7 +40,7 @@ backup_schedule_command::backup_schedule_command(CLI::App& backup)
                     ->transform(as_hours())->check(CLI::PositiveNumber);
   auto* at = command_->add_option("--daily-at", daily_at_, "Back up daily, within 30 minutes after this time (UTC)")->type_name("HH:MM")->excludes(hours);
   auto* off = command_->add_flag("--off", off_, "Remove the schedule and keep existing backups")->excludes(hours)->excludes(at);
-  command_->add_option("--format", format_, "Backup format: json is portable, native is faster")->check(CLI::IsMember({"json", "native"}))->excludes(off);
+  command_->add_option("--format", format_, "Backup format: native (default) is faster, json is readable by other programs")->check(CLI::IsMember({"json", "native"}))->excludes(off);
   command_->add_flag("--incremental", incremental_, "Back up only the changes since the previous backup")->excludes(off);
   command_->add_option("--full-every", full_every_, "With --incremental, make every Nth backup a full one (default 7)")->check(CLI::PositiveNumber)->excludes(off);
   command_->add_option("--keep", keep_, "Number of scheduled backups to keep (default: the node's retention limit)")->check(CLI::PositiveNumber)->excludes(off);

@@ -123,7 +123,7 @@ backup_commands::backup_commands(CLI::App& app) {
   create_->add_option("name", name_, "Name of the backup")->required();
   create_->add_option("--description", description_, "Description of the backup");
   with_collections(create_);
-  create_->add_option("--format", format_, "Backup format: json is portable, native is faster")->check(CLI::IsMember({"json", "native"}));
+  create_->add_option("--format", format_, "Backup format: native (default) is faster, json is readable by other programs")->check(CLI::IsMember({"json", "native"}));
   create_->add_flag("--incremental", incremental_, "Back up only the changes since an earlier native backup");
   create_->add_flag("--skip-lost", skip_lost_, "Leave out the points whose vectors are damaged on disk");
   create_->add_option("--base", base_, "Base of the incremental backup (default: the newest native backup)")->type_name("UUID");
@@ -191,7 +191,7 @@ outcome<exit_code> backup_commands::create(command_context& context) const {
   w.begin_object().member("name", name_);
   if (!description_.empty()) w.member("description", description_);
   if (!collections_.empty()) w.member("collections", collections_);
-  if (!format_.empty()) w.member("format", format_);
+  w.member("format", format_.empty() ? "native" : format_);
   if (incremental_ || !base_.empty()) w.member("mode", "incremental");
   if (skip_lost_) w.member("skip_lost", true);
   if (!base_.empty()) w.member("base_id", base_);

@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include "actors/data/collection_reader.hpp"
+#include "actors/operations/archived_snapshots.hpp"
+#include "actors/operations/collections.hpp"
 #include "actors/operations/write_support.hpp"
 #include "actors/protocol/write_command.hpp"
 #include "storage/apply/write_outcome.hpp"
@@ -27,6 +30,23 @@ reply<write_outcome> change_deleted(context& c, deleted_collection_op op) {
 std::uint64_t restorable_ms(const context& c) {
   constexpr std::uint64_t ms_per_second = 1000;
   return format_gate::allows(format_gate::release_0_4) ? ms_per_second * c.config.collections.keep_deleted_seconds : 0;
+}
+
+reply<precondition_op> drop_archived_snapshots(context& c, std::string name, precondition_op archived) {
+  const auto reader = co_await c.db.open_catalog(c.scope, name);
+  if (!reader || !(*reader)->record().spread) co_return archived;
+  const auto own = co_await list_snapshots(c, **reader);
+  if (!own) co_return own.error();
+  const auto saved = co_await archived_snapshots(c, name);
+  if (!saved) co_return saved.error();
+  for (const auto& one : *saved) {
+    const auto& id = one.snapshot.id;
+    if (std::ranges::count(*own, id, &snapshot_record::id) == 0) continue;
+    auto command = command_of(c, delete_snapshot_op{id}, id);
+    const auto done = co_await c.db.write(c.scope, name, std::move(command));
+    if (!done) co_return done.error();
+  }
+  co_return precondition_op{};
 }
 
 reply<std::vector<deleted_collection>> list_deleted_collections(context& c) {

@@ -10,6 +10,10 @@ namespace waggle::ops {
 /// How long a collection that is deleted now can be restored; 0: not at all.
 std::uint64_t restorable_ms(const context& c);
 
+/// Deletes the archived snapshots from the shards of a distributed collection, which its deletion does not reach.
+/// Returns the condition for that deletion: `archived` itself for any other collection.
+reply<precondition_op> drop_archived_snapshots(context& c, std::string name, precondition_op archived);
+
 /// Those whose names the caller may use, the last deleted first.
 reply<std::vector<deleted_collection>> list_deleted_collections(context& c);
 

@@ -18,7 +18,7 @@ result<collection_id> deleted_id_of(std::optional<std::string_view> text) {
   constexpr int hexadecimal = 16;
   std::from_chars(text->data(), text->data() + text->size(), id.value, hexadecimal);
   if (id != collection_id{} && to_string(id) == *text) return id;
-  return failure::validation("id", "must be the id of a deleted collection, as GET /deleted_collections shows it");
+  return failure::validation("id", "must be the 16 digits that the list of deleted collections shows");
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <span>
 
+#include "base/log.hpp"
 #include "storage/apply/account.hpp"
 #include "storage/apply/annex.hpp"
 #include "storage/apply/deleted_collection.hpp"
@@ -22,8 +23,8 @@ result<holding> state_machine::runner::billed_size(const collection_record& reco
   return size;
 }
 
-result<holding> state_machine::runner::withdraw_collection(const collection_record& record) {
-  auto size = billed_size(record);
+result<void> state_machine::runner::withdraw_collection(const collection_record& record) {
+  const auto size = billed_size(record);
   if (!size) return size.error();
   keep_collection(record.id);
   tx_.overlay.erase(kv_family::meta, keys_.name_record(record.config.name));
@@ -34,13 +35,13 @@ result<holding> state_machine::runner::withdraw_collection(const collection_reco
   if (record.config.is_graph()) {
     tenant_->now.graph = {};
     tenant_->graph_stamp = 0;
-    return size;
+    return {};
   }
   out_.deleted += size->points;
   if (tenant_->now.collections > 0) --tenant_->now.collections;
   ++tenant_->now.total.collections_deleted;
   if (tx_.totals.collections > 0 && !is_annex(entry_.owner)) --tx_.totals.collections;
-  return size;
+  return {};
 }
 
 result<std::uint64_t> state_machine::runner::discard_collection(const collection_record& record) {
@@ -90,7 +91,15 @@ result<void> state_machine::runner::operator()(const delete_collection_op& op) {
 
 result<void> state_machine::runner::keep_deleted(std::uint64_t keep_ms) {
   const auto& record = *collection_;
-  const auto size = withdraw_collection(record);
+  if (const auto withdrawn = withdraw_collection(record); !withdrawn) return withdrawn.error();
+  // Its snapshots have been archived, and would be billed twice after a restore. A task may still read them.
+  for (std::uint32_t s = 0; !record.spread && !record.task && s < record.config.shard_count; ++s) {
+    for (const auto& [family, kind] : {std::pair(kv_family::meta, 'z'), std::pair(kv_family::points, 'Z')}) {
+      const auto [begin, end] = keys_.range(record.id, shard_id(s), kind);
+      tx_.overlay.erase_range(family, begin, end);
+    }
+  }
+  const auto size = billed_size(record);
   if (!size) return size.error();
   if (record.spread)
     if (auto closed = close_leases(*record.spread); !closed) return closed;
@@ -110,14 +119,19 @@ result<void> state_machine::runner::make_room_for_deleted(std::uint64_t bytes) {
   const auto earlier = deleted_collections_of(tx_.overlay, entry_.owner);
   if (!earlier) return earlier.error();
   for (const auto& one : *earlier) bytes += one.bytes;
+  const auto purge_early = [this](const deleted_collection& one, std::string_view limit) {
+    log_event(log_level::info, "tenants", "a deleted collection is purged early, to make room for another",
+              {{"tenant", to_string(entry_.owner)}, {"collection", to_string(one.record.id)}, {"limit", limit}});
+    return purge(one);
+  };
   std::span rest(*earlier);
   for (; !rest.empty() && entry_.limits.bytes && bytes > *entry_.limits.bytes; rest = rest.subspan(1)) {
     bytes -= rest.front().bytes;
-    if (auto purged = purge(rest.front()); !purged) return purged;
+    if (auto purged = purge_early(rest.front(), "storage"); !purged) return purged;
   }
   if (rest.size() < deleted_collections_max) return {};
   // The smallest, so that scratch collections do not push out one that matters.
-  return purge(*std::ranges::min_element(rest, {}, &deleted_collection::bytes));
+  return purge_early(*std::ranges::min_element(rest, {}, &deleted_collection::bytes), "count");
 }
 
 result<void> state_machine::runner::purge(const deleted_collection& one) {
@@ -149,7 +163,8 @@ result<void> state_machine::runner::restore(collection_record record, const std:
   if (auto read = name_taken(name, taken); !read) return read;
   if (taken)
     return refuse(ec::collection_already_exists,
-                  "The name '" + name + "' is in use; restore the deleted collection under a new name");
+                  "The name '" + name +
+                      "' is in use; restore the deleted collection under a new name (new_name, or --as in wagglectl)");
   if (!may_have_another_collection()) return {};
   const auto size = billed_size(record);
   if (!size) return size.error();

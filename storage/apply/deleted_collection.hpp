@@ -18,7 +18,7 @@ struct deleted_collection {
   collection_record record;
   std::uint64_t position = 0;  ///< of the tenant's ledger; unlike the times, it orders deletions across leaders
   std::int64_t deleted_ms = 0, purge_ms = 0;
-  std::uint64_t points = 0, bytes = 0;  ///< that were billed; the bytes include its snapshots
+  std::uint64_t points = 0, bytes = 0;  ///< that a restore bills
 };
 
 std::string deleted_collection_key(const tenant_id& owner, collection_id id);

@@ -127,8 +127,8 @@ class state_machine::runner {
   result<void> refuse_as_offloaded();
   // apply_deletion.cpp
   result<holding> billed_size(const collection_record& record) const;
-  /// Takes it out of the catalog and the account. What it held is returned, and goes into the outcome.
-  result<holding> withdraw_collection(const collection_record& record);
+  /// Takes it out of the catalog and the account. What it held goes into the outcome.
+  result<void> withdraw_collection(const collection_record& record);
   /// Drops the data of a withdrawn one, or leaves it to the history. Returns the logical bytes of its points.
   result<std::uint64_t> discard_collection(const collection_record& record);
   /// Both at once.

@@ -315,6 +315,7 @@ def test_from_the_command_line(client, ctl, tmp_path):
     assert made["id"] in ctl("backup", "list") and "is intact" in ctl("backup", "verify", made["id"])
     drilled = ctl("backup", "drill", made["id"])
     assert "were restored and verified" in drilled and "8 sample searches gave the same results as the original\n" in drilled
+    assert "drill" not in ctl("collections", "deleted")
     # What was written since explains what is found now.
     extra = [{"id": f"x{n}", "vector": v["vector"]} for n, v in enumerate(client.ok("GET", "/collections/docs/vectors?limit=30")["vectors"] * 12)]
     client.ok("POST", "/collections/docs/points", {"points": extra})

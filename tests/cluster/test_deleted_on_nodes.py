@@ -35,6 +35,13 @@ def test_its_shards_wait_unbilled_and_return_without_their_expired_points(compan
     cluster.wait_until(lambda: used(client) == billed)
     client.ok("POST", "/collections/docs/points", {"points": [{"id": "new", "vector": [3, 3]}]})
 
+    billed = used(client)
+    snapshot = client.ok("POST", "/collections/docs/snapshot")["id"]
+    client.ok("DELETE", "/collections/docs")
+    client.ok("DELETE", f"/collections/docs/snapshots/{snapshot}")
+    client.ok("POST", "/deleted_collections/docs/restore")
+    assert (client.ok("GET", "/collections/docs/snapshots")["snapshots"], used(client)) == ([], billed)
+
     client.ok("DELETE", "/collections/docs")
     client.ok("DELETE", "/deleted_collections/docs")
     assert (used(client), client.ok("GET", "/deleted_collections")["total"]) == ((0, 0), 0)

@@ -191,7 +191,7 @@ def test_nothing_goes_on_by_itself_until_all_is_back(start_world, tmp_path):
         return [answer.json()["total_vectors"] if answer.status == 200 else 0 for answer in told]  # 404: not here yet
 
     def saved():
-        return [len(list((world.node.data_dir / "hub_backups" / user).glob("*.gz"))) for user in world.users.values()]
+        return [len(list((world.node.data_dir / "hub_backups" / user).glob("*.wgb"))) for user in world.users.values()]
 
     until(lambda: any(held()), 60)
     operator.ok("POST", "/cluster/backups/cancel")

@@ -105,6 +105,22 @@ def test_another_tenant_cannot_reach_it(world):
     assert deleted(client) == [listed]
 
 
+def test_its_snapshot_is_stored_and_billed_once(world):
+    client = world.client("acme")
+    fill(client, rows=50)
+    points_only = used(client)
+    snapshot = "/collections/docs/snapshots/" + client.ok("POST", "/collections/docs/snapshot")["id"]
+    client.ok("DELETE", "/collections/docs")
+    archived = used(client)[2]
+    client.ok("POST", RESTORE)
+    assert used(client)[2] == points_only[2] + archived
+    client.ok("POST", f"{snapshot}/restore")
+    client.ok("DELETE", "/collections/docs")
+    client.ok("DELETE", snapshot)
+    client.ok("POST", RESTORE)
+    assert (client.ok("GET", "/collections/docs/snapshots")["snapshots"], used(client)) == ([], points_only)
+
+
 def test_a_repeated_restore_is_billed_once(world):
     client = world.client("acme")
     fill(client)
@@ -130,7 +146,7 @@ def test_wagglectl_picks_among_several_of_a_name(world):
     client, as_acme = world.client("acme"), {"node": world.node, "token": world.keys["acme"]["key"]}
     for rows in (1, 2, 3):
         fill(client, rows=rows)
-        assert b"collections restore docs" in ctl("collections", "delete", "docs", "--yes", **as_acme).stderr
+        assert b"collections restore" in ctl("collections", "delete", "docs", "--yes", **as_acme).stderr
     listed = json.loads(ctl_ok("collections", "deleted", "--output", "json", **as_acme))["collections"]
     assert [one["vector_count"] for one in listed] == [3, 2, 1]
     assert listed[0]["id"].encode() in ctl_ok("collections", "deleted", **as_acme)

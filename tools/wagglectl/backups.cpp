@@ -395,7 +395,7 @@ outcome<exit_code> backup_commands::drill(command_context& context, const std::s
   }
   // What was made for the drill goes, however it ended.
   for (const auto& name : made) {
-    const auto gone = api.del("/collections/" + encode_segment(name) + (into.empty() ? "" : "?user_id=" + encode_segment(into)));
+    const auto gone = api.del("/collections/" + encode_segment(name) + "?purge=true" + (into.empty() ? "" : "&user_id=" + encode_segment(into)));
     if (!gone && gone.error().code != exit_code::not_found) return gone.error();
   }
   if (wrong) return *wrong;

@@ -189,7 +189,7 @@ struct command_line {
     show->add_option("name", collection, "Name of the collection")->required();
     remove = collections->add_subcommand("delete", "Delete a collection and its points");
     remove->add_option("name", collection, "Name of the collection")->required();
-    remove->add_flag("--purge")->description("Delete it for good, so that it cannot be restored");
+    remove->add_flag("--purge")->description("Leave no copy that can be restored; its snapshots stay");
     deleted.emplace(*collections);
     create_command = collections->add_subcommand("create", "Create a collection");
     create_command->add_option("name", create.name, "Name of the collection")->required();

@@ -111,7 +111,7 @@ outcome<exit_code> run_collections_delete(command_context& context, const std::s
   // Asked first, so that the question can say what is at stake and a wrong name is no question at all.
   auto found = api.get(target_of(name));
   if (!found) return found.error();
-  const std::string stake = "'" + printable(name) + "' with " + collection_cell((*found)["vector_count"]) + " vectors" + (purge ? " for good" : "");
+  const std::string stake = "'" + printable(name) + "' with " + collection_cell((*found)["vector_count"]) + " vectors" + (purge ? ", without undo" : "");
   if (context.global.dry_run) {
     context.io.out << "would delete " << stake << '\n';
     return exit_code::ok;
@@ -124,7 +124,7 @@ outcome<exit_code> run_collections_delete(command_context& context, const std::s
   else
     context.io.out << "deleted " << stake << '\n';
   if (std::uint64_t seconds = 0; !context.json() && (*root)["restorable_seconds"].get_uint64(seconds) && seconds > 0)
-    context.io.err << "To undo this: wagglectl collections restore " << printable(name) << '\n';
+    context.io.err << "`wagglectl collections restore` can undo this\n";
   return exit_code::ok;
 }
 

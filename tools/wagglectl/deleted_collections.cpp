@@ -87,7 +87,9 @@ outcome<exit_code> deleted_collection_commands::restore(command_context& context
   if (context.global.dry_run) {
     const auto what = describe(context, true);
     if (!what) return what.error();
-    context.io.out << "would restore " << *what << '\n';
+    const auto& name = new_name_.empty() ? name_ : new_name_;
+    context.io.out << "would restore " << *what << " as '" << printable(name)
+                   << "', if that name and the quota are free\n";
     return exit_code::ok;
   }
   std::string body;

@@ -63,8 +63,8 @@ TEST_CASE("deleted collections: unbilled, then restored whole, in either layout"
   for (const bool apart : {false, true}) {
     deletion_world w(apart);
     const auto docs = w.filled("docs", 3);
-    w.one(entry(w.tenant, docs, create_snapshot_op{"s"}));
     const auto before = w.billed();
+    w.one(entry(w.tenant, docs, create_snapshot_op{"s"}));  // which its caller archives
     auto with_request_id = w.deletion(docs);
     with_request_id.request.bytes[0] = 1;
     CHECK(w.one(with_request_id).deleted == 3);

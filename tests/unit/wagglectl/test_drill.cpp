@@ -35,6 +35,6 @@ TEST_CASE("drill: other neighbours need a reason") {
     CHECK(r.code == expected.first);
     const auto told = r.out + r.err;
     CHECK_MESSAGE(has(told, expected.second), told);
-    CHECK(node.requests().back().target == "/collections/drill-x");  // it is removed again
+    CHECK(node.requests().back().target == "/collections/drill-x?purge=true");  // it is removed again
   }
 }

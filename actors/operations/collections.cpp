@@ -81,9 +81,11 @@ reply<write_outcome> delete_collection(context& c, const std::string& name, bool
     kept = co_await archive_snapshots(c, name);
   else if (!may_be_repeated)
     co_return done;
-  if (kept && !purge && restorable_ms(c) != 0) kept = co_await drop_archived_snapshots(c, name, *kept);
+  std::uint64_t snapshot_bytes = 0;
+  if (kept && !purge && restorable_ms(c) != 0) kept = co_await drop_archived_snapshots(c, name, *kept, snapshot_bytes);
   if (!kept) co_return kept.error();
   done = co_await delete_with_snapshots(c, name, *kept, purge, "archived");
+  if (done) done->bytes_freed += snapshot_bytes;
   if (done || done.error().code != ec::precondition_failed) co_return done;
   co_return failure(ec::conflict,
                     "Collection '" + name +

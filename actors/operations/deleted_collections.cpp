@@ -32,7 +32,8 @@ std::uint64_t restorable_ms(const context& c) {
   return format_gate::allows(format_gate::release_0_4) ? ms_per_second * c.config.collections.keep_deleted_seconds : 0;
 }
 
-reply<precondition_op> drop_archived_snapshots(context& c, std::string name, precondition_op archived) {
+reply<precondition_op> drop_archived_snapshots(context& c, std::string name, precondition_op archived,
+                                               std::uint64_t& freed) {
   const auto reader = co_await c.db.open_catalog(c.scope, name);
   if (!reader || !(*reader)->record().spread) co_return archived;
   const auto own = co_await list_snapshots(c, **reader);
@@ -45,6 +46,7 @@ reply<precondition_op> drop_archived_snapshots(context& c, std::string name, pre
     auto command = command_of(c, delete_snapshot_op{id}, id);
     const auto done = co_await c.db.write(c.scope, name, std::move(command));
     if (!done) co_return done.error();
+    freed += done->bytes_freed;
   }
   co_return precondition_op{};
 }

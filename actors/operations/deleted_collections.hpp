@@ -11,8 +11,9 @@ namespace waggle::ops {
 std::uint64_t restorable_ms(const context& c);
 
 /// Deletes the archived snapshots from the shards of a distributed collection, which its deletion does not reach.
-/// Returns the condition for that deletion: `archived` itself for any other collection.
-reply<precondition_op> drop_archived_snapshots(context& c, std::string name, precondition_op archived);
+/// Returns the condition for that deletion: `archived` itself for any other collection. Adds to `freed`.
+reply<precondition_op> drop_archived_snapshots(context& c, std::string name, precondition_op archived,
+                                               std::uint64_t& freed);
 
 /// Those whose names the caller may use, the last deleted first.
 reply<std::vector<deleted_collection>> list_deleted_collections(context& c);

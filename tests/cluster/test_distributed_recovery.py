@@ -188,7 +188,7 @@ def test_erasure_removes_the_shards_that_the_window_keeps(company):
         )
     client.seal("docs")
     mark, points = moment(client)
-    client.ok("DELETE", DOCS)
+    client.ok("DELETE", f"{DOCS}?purge=true")
     cluster.wait_until(lambda: not any(annexes(node, world) for node in cluster.nodes))
     assert restored(client, lsn=mark["lsn"]) == points
     erase(world)
@@ -254,7 +254,7 @@ def test_vectors_that_are_stored_once_outlive_their_segments(make_cluster):
     client.ok("POST", f"{DOCS}/snapshots/{snapshot}/restore")  # It is large, so it goes in steps.
     moments.append(moment(client))
     assert moments[2][1] == moments[0][1]
-    client.ok("DELETE", DOCS)
+    client.ok("DELETE", f"{DOCS}?purge=true")
     cluster.wait_until(lambda: not has_files(".segment"))
     compact()
     await_window(restart_with(cluster, {}))

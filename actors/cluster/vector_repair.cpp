@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <chrono>
 
-#include "actors/data/retired_points.hpp"
 #include "actors/data/shared_vectors.hpp"
 #include "actors/runtime/jobs.hpp"
 #include "base/codec.hpp"
 #include "base/log.hpp"
+#include "storage/kv/archived_shard.hpp"
 #include "storage/kv/damage_registry.hpp"
 #include "storage/kv/linked_files.hpp"
 #include "storage/kv/quarantined_records.hpp"
@@ -93,7 +93,7 @@ boost::asio::awaitable<bool> vector_repair::end_quarantines() {
 boost::asio::awaitable<bool> vector_repair::report(std::string shard, char kind) {
   auto work = [&]() -> result<bool> {
     const auto key = shard_of_prefix(shard);
-    const bool in_use = !are_kept_for_restores(kv_, shard, kind);
+    const bool in_use = !is_history_only(kv_, shard, kind);
     std::string where = "the history";
     if (in_use) where = kind == point_key_kind ? "points" : "a snapshot";
     const damage_report found{damage_kind::quarantined, key.owner, key.collection, "", "lost vectors in " + where};

@@ -2,8 +2,8 @@
 
 #include <utility>
 
-#include "actors/data/retired_points.hpp"
 #include "actors/data/shared_vectors.hpp"
+#include "storage/kv/archived_shard.hpp"
 #include "storage/kv/linked_files.hpp"
 #include "storage/kv/quarantined_records.hpp"
 
@@ -20,7 +20,7 @@ scrub_finding as_history_only(scrub_finding found) {
 
 scrub_finding classify_finding(const kv_store& kv, scrub_finding found) {
   const auto link = found.outcome == scrub_outcome::damaged ? linked_files::id_of(found.file) : std::nullopt;
-  if (link && are_kept_for_restores(kv, link->shard, point_key_kind)) return as_history_only(std::move(found));
+  if (link && is_history_only(kv, link->shard, point_key_kind)) return as_history_only(std::move(found));
   return found;
 }
 
@@ -38,7 +38,7 @@ result<void> scrub_quarantined_records(kv_store& kv, const std::filesystem::path
       const auto keys = records.keys(shard, kind, "");
       if (!keys) status = keys.error();
       if (!keys || keys->empty()) continue;
-      to.found(are_kept_for_restores(kv, shard, kind) ? as_history_only(found) : found);
+      to.found(is_history_only(kv, shard, kind) ? as_history_only(found) : found);
       break;
     }
   }

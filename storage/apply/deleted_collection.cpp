@@ -6,11 +6,11 @@
 #include "storage/apply/keyspace.hpp"
 #include "storage/apply/records.hpp"
 #include "storage/apply/write_overlay.hpp"
+#include "storage/kv/archived_shard.hpp"
 
 namespace waggle {
 namespace {
 constexpr std::uint8_t deleted_collection_version = 1;
-constexpr char deleted_collection_kind = 'x';
 }  // namespace
 
 std::string deleted_collection_key(const tenant_id& owner, collection_id id) {

@@ -23,7 +23,9 @@ failure unresolved(std::string why) {
 }
 
 void report_unless_archived(rocks_database& in, const link_id& link) {
-  std::string counters;
+  std::string deletion, counters;
+  if (in.db->Get(rocksdb::ReadOptions(), in.of(kv_family::meta), shard_deletion_key(link.shard), &deletion).ok())
+    return;
   const auto s =
       in.db->Get(rocksdb::ReadOptions(), in.of(kv_family::points), shard_counters_key(link.shard), &counters);
   if (!s.IsNotFound()) in.links.report_lost(link);

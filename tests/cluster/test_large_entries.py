@@ -46,7 +46,7 @@ def test_followers_free_a_deleted_collection(make_cluster):
     fill_with_noise(client, "docs", 1000, 8000)
     cluster.all_agree("docs")
     full = {node: stored_bytes(node) for node in cluster.nodes}
-    client.ok("DELETE", "/collections/docs")
+    client.ok("DELETE", "/collections/docs?purge=true")
     cluster.wait_until(lambda: all(stored_bytes(node) < size / 10 for node, size in full.items()), 120)
     fill_with_noise(client, "next", 10, 100)
     assert len(cluster.all_agree("next")) == 10

@@ -33,6 +33,7 @@ std::optional<build_job> build_schedule::next_job(shard_core& core, const view_c
                                                   bool hibernates) {
   defers_ = false;
   due_us_.reset();
+  if (auto job = core.next_warm_job()) return job;
   if (forced_) {
     const auto at_once = is_nearly_full(node_.data_dir) ? write_pace::low_disk : write_pace::forced;
     if (auto job = core.next_job(new_files, at_once)) return job;
@@ -47,6 +48,19 @@ std::optional<build_job> build_schedule::next_job(shard_core& core, const view_c
   // The memory reclaimer seals no shard that seems to be building.
   defers_ = after_pause && now != write_pace::forced;
   due_us_ = after_pause ? meter_.trickle_from_us() : meter_.idle_from_us();
+  return std::nullopt;
+}
+
+std::optional<build_job> build_schedule::next_upkeep(shard_core& core, bool hibernates) {
+  constexpr std::int64_t quiet_us = 5'000'000;
+  if (auto job = core.next_save_job()) {
+    if (!is_nearly_full(node_.data_dir)) return job;
+    core.give_up();
+  }
+  if (hibernates || !core.is_worth_packing()) return std::nullopt;
+  const auto quiet_from_us = meter_.written_us() + quiet_us;
+  if (node_.time.steady_us() >= quiet_from_us) return core.next_pack_job();
+  due_us_ = std::min(due_us_.value_or(quiet_from_us), quiet_from_us);
   return std::nullopt;
 }
 

@@ -22,6 +22,8 @@ class build_schedule {
   void force() { forced_ = true; }
   /// The core's next job at the present pace, or as if the shard were idle.
   std::optional<build_job> next_job(shard_core& core, const view_cell& cell, bool new_files, bool hibernates);
+  /// After `next_job` has found none: saves an index file, or packs rows whose writes have paused.
+  std::optional<build_job> next_upkeep(shard_core& core, bool hibernates);
   /// There was no job, but one is due as soon as the bulk writes pause.
   bool defers() const { return defers_; }
   /// When to call `next_job` again. None if time alone brings no job, or if an earlier timer is running.

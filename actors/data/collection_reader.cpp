@@ -162,7 +162,7 @@ void look_at(const view_cell& cell, collection_summary& shard) {
   shard.index_bytes = view->memory().index;
   for (const auto& part : view->parts()) {
     shard.awake_points += part.live;
-    if (part.rows->file() && !part.outdated) shard.sealed_points += part.live;
+    if (part.rows->is_sealed() && !part.outdated) shard.sealed_points += part.live;
   }
 }
 }  // namespace

@@ -36,6 +36,7 @@ void shard_builder::fit_to_budget(shard_config& config) const {
 
 std::uint64_t shard_builder::working_bytes(const shard_core& core, const build_job& job) const {
   constexpr std::uint64_t payload_index_bytes_per_row = 128;
+  if (job.kind() == job_kind::save || job.kind() == job_kind::pack) return 0;
   if (job.kind() == job_kind::index) return job.rows() * payload_index_bytes_per_row;
   // An encrypted file that is not paged is read into memory, payloads included.
   const bool paged = writes_paged_files(core.config());
@@ -56,11 +57,31 @@ void shard_builder::show_due(view_cell& cell, bool due) const {
   cell.indexing = due;
 }
 
+// Not in the build pool, where it could wait for minutes behind other tenants' builds.
+bool shard_builder::start_upkeep(std::uint64_t bytes, const shard_actor& shard) {
+  const auto charge = std::make_shared<memory_charge>(*node_.memory, memory_use::loads, bytes);
+  auto run = [&node = node_, ordered = order_, shard, charge] {
+    auto job = ordered->claim();
+    if (!job) return;
+    std::atomic<bool> cancelled{false};
+    const std::stop_callback cancel(ordered->unwanted.get_token(), [&cancelled] { cancelled = true; });
+    // Few, because it competes with requests.
+    const spare_cores helpers(std::min<std::size_t>(node.rt.workers(), 4));
+    finished_build done{job->target().range, job->kind(), job->run(cancelled)};
+    job.reset();
+    caf::anon_send(shard, segment_built{std::make_shared<finished_build>(std::move(done))});
+  };
+  return node_.rt.submit(work_class::bulk, key_.owner, std::move(run)).has_value();
+}
+
 void shard_builder::start(const shard_core& core, build_job next, const std::shared_ptr<view_cell>& cell,
                           const shard_actor& shard) {
   const auto bytes = working_bytes(core, next);
+  const bool is_upkeep =
+      next.kind() == job_kind::warm || next.kind() == job_kind::save || next.kind() == job_kind::pack;
   order_ = std::make_shared<order>();
   order_->job = std::make_unique<build_job>(std::move(next));
+  if (is_upkeep && start_upkeep(bytes, shard)) return;
   auto build = [&node = node_, key = key_, ordered = order_, shard,
                 weak = std::weak_ptr<view_cell>(cell)](const std::atomic<bool>& cancelled) {
     auto job = ordered->claim();

@@ -16,7 +16,7 @@ class shard_figures {
     index_figures::points now{};
     if (view != nullptr)
       for (const auto& part : view->parts())
-        now[static_cast<std::size_t>(part.rows->file() ? index_kind::sealed_rows : index_kind::mutable_rows)] +=
+        now[static_cast<std::size_t>(part.rows->is_sealed() ? index_kind::sealed_rows : index_kind::mutable_rows)] +=
             static_cast<std::int64_t>(part.live);
     node.replace(points_, now);
     const auto bytes = view != nullptr ? static_cast<std::int64_t>(view->memory().total()) : 0;

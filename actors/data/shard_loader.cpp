@@ -17,6 +17,8 @@
 #include "storage/segment/block_cache.hpp"
 #include "storage/segment/file_io.hpp"
 #include "storage/segment/graph_checkpoint.hpp"
+#include "storage/segment/index_file.hpp"
+#include "storage/segment/segment_file.hpp"
 #include "storage/shard/spill.hpp"
 #include "storage/shard/view_damage.hpp"
 
@@ -138,7 +140,7 @@ void take_carried_graph(const kv_store& kv, const tenant_keyspace& keys, shard_c
 /// Those that are not in the manifest.
 void delete_files(const std::string& directory, const shard_manifest& manifest, bool keeps_checkpoints) {
   std::set<std::string> listed;
-  for (const auto& ref : manifest.segments) listed.insert(ref.file);
+  for (const auto& ref : manifest.segments) listed.insert({ref.file, index_file_of(ref.file)});
   std::error_code ignored;
   for (const auto& entry : std::filesystem::directory_iterator(directory, ignored)) {
     const auto name = entry.path().filename().string();
@@ -200,10 +202,21 @@ class shard_load {
     return {};
   }
 
+  result<std::shared_ptr<segment>> open_cold(const std::string& path) const {
+    const auto& c = config_;
+    std::error_code missing;
+    if (!c.cold_blocks || c.blocks || c.cold_blocks->is_suspect(path) || std::filesystem::file_size(path, missing) < c.bounds.cold_bytes_min)
+      return failure(ec::not_found);
+    const auto file = open_cold_segment_file(path, c.cold_blocks);
+    return file ? open_segment(*file, c.key, c.measure, c.dimension, c.vectors_as, c.spaces) : file.error();
+  }
+
   result<std::shared_ptr<const segment>> open(const segment_ref& ref) {
     if (const auto known = files_.find(ref.file); known != files_.end()) return known->second;
     if (const auto known = unreadable_.find(ref.file); known != unreadable_.end()) return known->second;
-    auto file = open_segment(config_.directory + "/" + ref.file, config_.key, config_.measure, config_.dimension, config_.vectors_as, config_.spaces, config_.blocks);
+    const auto path = config_.directory + "/" + ref.file;
+    auto file = open_cold(path);
+    if (!file) file = open_segment(path, config_.key, config_.measure, config_.dimension, config_.vectors_as, config_.spaces, config_.blocks);
     if (!file) return unreadable_[ref.file] = file.error();
     return files_[ref.file] = std::move(*file);
   }
@@ -455,7 +468,7 @@ recorded_manifest record_manifest(kv_store& kv, const manifest_update& update) {
   if (!out.status) return out;
   for (const auto& file : update.manifest.obsolete) {
     std::error_code ignored;
-    std::filesystem::remove(std::filesystem::path(update.directory) / file, ignored);
+    for (const auto& name : {file, index_file_of(file)}) std::filesystem::remove(std::filesystem::path(update.directory) / name, ignored);
     out.deleted.push_back(file);
   }
   return out;

@@ -70,7 +70,7 @@ class shard_state final : public shard_actor::base, public tenanted {
     core_.reset();
     if (cell_) cell_->set_build_runs(false);
     cell_.reset();
-    show_size(nullptr);
+    figures_.show(node_.index, key_.owner, nullptr);
     anon_send(group_, detach_shard{key_, address()});
   }
 
@@ -151,6 +151,7 @@ class shard_state final : public shard_actor::base, public tenanted {
     config.analysis = record_->schema()->analysis();
     config.directory = shard_directory(node_, key_).string();
     config.sampler = node_.recall;
+    if (!core_ && !node_.segments->follows(key_)) config.cold_blocks = node_.blocks;  // a follower has no request to answer
     builder_.fit_to_budget(config);
     // After a restore or a write by filter, the previous rows stay until the load ends. After an unload, memory is short,
     // but a follower would keep spills that its leader has no file for.
@@ -347,7 +348,7 @@ class shard_state final : public shard_actor::base, public tenanted {
     core_.reset();
     cell_ = std::make_shared<view_cell>();
     unregister();
-    show_size(nullptr);
+    figures_.show(node_.index, key_.owner, nullptr);
   }
 
   bool store_has_lost_vectors() const { return node_.kv.damage().has(damage_kind::lost_vectors, key_.owner, key_.collection); }
@@ -375,6 +376,7 @@ class shard_state final : public shard_actor::base, public tenanted {
     if (refreshing_) return load();
     auto job = schedule_.next_job(*core_, *cell_, !handle_ || !node_.segments->follows(key_), !hibernating_.empty());
     builder_.show_due(*cell_, job || schedule_.defers());
+    if (!job) job = schedule_.next_upkeep(*core_, !hibernating_.empty());
     if (job) return builder_.start(*core_, std::move(*job), cell_, shard_actor(this));
     if (const auto delay = schedule_.take_timer()) delayed_send(this, *delay, look_for_builds{});
     answer_hibernation();
@@ -409,7 +411,6 @@ class shard_state final : public shard_actor::base, public tenanted {
       return;
     }
     manifest_update update{key_, core_->config().directory, {}, build.range, build.outcome->file};
-    const bool same_files = build.kind == job_kind::index;
     core_->install(std::move(*build.outcome));
     if (cell_->shows_damaged_file()) {  // the install has read the sources once more
       builder_.finish();
@@ -417,7 +418,7 @@ class shard_state final : public shard_actor::base, public tenanted {
       return;
     }
     publish();
-    if (same_files) {
+    if (build.kind != job_kind::build) {
       builder_.finish();
       return look();
     }
@@ -451,15 +452,13 @@ class shard_state final : public shard_actor::base, public tenanted {
     core_->hide_ended(node_.time.unix_ms());
     auto view = core_->publish();
     if (core_->has_incomplete_runs()) cell_->degraded = view->live().lost != 0;
-    show_size(view.get());
+    figures_.show(node_.index, key_.owner, view.get());
     cell_->publish(std::move(view));
     if (cell_->memory.measure(*node_.memory, *cell_)) node_.loaded->add(key_, cell_);
     cell_->changed.notify();
     cell_->good_until_ms = core_->next_end_ms();
     for (auto& p : std::exchange(waiting_, {})) p.deliver(wake_reply(cell_));
   }
-
-  void show_size(const shard_view* view) { figures_.show(node_.index, key_.owner, view); }
 
   node_services& node_;
   replication_group_actor group_;

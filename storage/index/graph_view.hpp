@@ -19,6 +19,16 @@ inline constexpr std::uint32_t no_row = 0xffffffff;
 
 class packed_links;
 
+/// Reads lists of level 0 that stay on disk. May wait for the disk. Any thread.
+class link_reader {
+ public:
+  /// `unread` only says where the list is.
+  virtual void read_links(std::span<const std::uint32_t> unread, std::uint32_t* out) const = 0;
+
+ protected:
+  ~link_reader() = default;
+};
+
 /// The bytes to store, in this order and each at a multiple of `section_alignment` in the file, so that a mapped file
 /// can be walked in place. Little-endian. The file format around them adds owner and checksum.
 struct graph_sections {
@@ -39,6 +49,7 @@ struct graph_view {
   std::span<const std::uint32_t> upper_offsets;  ///< count + 1, in lists
   std::span<const std::uint32_t> upper;
   const packed_links* packed = nullptr;  ///< of `level0`: where there are any, walks read those instead
+  const link_reader* reader = nullptr;   ///< where there is one, walks read `level0` through it
 
   const std::uint32_t* level0_list(std::uint32_t row) const { return level0.data() + std::size_t{row} * stride; }
   /// 1 <= level <= level_of(row).
@@ -51,7 +62,7 @@ struct graph_view {
 
   /// Checks every bound once, so that no walk over the view can leave it, whatever the bytes are. `rows` is the number
   /// of vectors that the graph must cover. Reads all of the sections, but without `reads_level0` not that one: then
-  /// the view needs `packed`. Fails with `corrupt_data`.
+  /// the view needs `packed` or `reader`. Fails with `corrupt_data`.
   static result<graph_view> from_sections(const graph_sections& sections, std::size_t rows, bool reads_level0 = true);
 };
 

@@ -82,7 +82,7 @@ class graph_walk {
     return count;
   }
 
-  bool unpacks() const { return level_ == 0 && graph_.packed; }
+  bool unpacks() const { return level_ == 0 && (graph_.packed || graph_.reader); }
   std::size_t slots() const { return level_ == 0 ? graph_.stride : graph_.m; }
 
   /// Stays inside the section, even if a mapped offset or link has been damaged.
@@ -94,12 +94,15 @@ class graph_walk {
   /// The row's list on this level. Valid until the next call.
   const std::uint32_t* links_of(std::uint32_t row) {
     if (!unpacks()) return level_ == 0 ? graph_.level0_list(row) : upper_list(row);
-    graph_.packed->unpack(row, s_.unpacked.data());
+    if (graph_.packed)
+      graph_.packed->unpack(row, s_.unpacked.data());
+    else
+      graph_.reader->read_links({graph_.level0_list(row), graph_.stride}, s_.unpacked.data());
     return s_.unpacked.data();
   }
 
   void prefetch_links(std::uint32_t row) {
-    if (unpacks()) return graph_.packed->prefetch(row);
+    if (unpacks()) return graph_.packed ? graph_.packed->prefetch(row) : void();
     const std::uint32_t* list = links_of(row);
     for (std::size_t slot = 0; slot < slots(); slot += slots_per_line) __builtin_prefetch(list + slot);
   }

@@ -31,6 +31,16 @@ value_collector::state column_builder::resume(std::chrono::steady_clock::time_po
                                               bool for_request) {
   for_request_ = for_request;
   if (!stored_.empty()) collector_.restore(std::exchange(stored_, {}));
+  while (saved_ && next_chunk_ < saved_->chunks()) {
+    work_limit::check();
+    if (!saved_->restore(next_chunk_, collector_)) {
+      collector_.cancel_restore();
+      saved_.reset();
+    }
+    ++next_chunk_;
+    if (std::chrono::steady_clock::now() >= until) return value_collector::state::going_on;
+  }
+  if (const auto restored = std::exchange(saved_, nullptr)) restored->finish(collector_);
   for (; next_merged_ < merged_.size(); ++next_merged_) {
     work_limit::check();
     collector_.add_column(*merged_[next_merged_].values);

@@ -1,6 +1,7 @@
 #pragma once
 // Builds one block of a column, from earlier blocks and from the rows after them, in resumable steps. One thread at a
 // time.
+#include "storage/payload/saved_column.hpp"
 #include "storage/payload/value_index.hpp"
 
 namespace waggle {
@@ -40,6 +41,8 @@ class column_builder {
 
   /// Before `resume`, which reads the payloads only if `stored` is malformed or has other rows.
   void restore_from(std::string stored) { stored_ = std::move(stored); }
+  /// Likewise, if a chunk cannot be read.
+  void restore_from(std::shared_ptr<const saved_column> saved) { saved_ = std::move(saved); }
   /// As `value_collector::go_on`. `for_request`: the payloads count as parsed by a request.
   value_collector::state resume(std::chrono::steady_clock::time_point until, std::size_t text_max, bool for_request);
   std::size_t text_bytes() const { return collector_.text_bytes(); }
@@ -58,6 +61,8 @@ class column_builder {
   std::size_t next_merged_ = 0;
   bool for_request_ = false;
   std::string stored_, derived_;
+  std::shared_ptr<const saved_column> saved_;
+  std::size_t next_chunk_ = 0;
   const payload_of_row document_;
   value_collector collector_;
 };

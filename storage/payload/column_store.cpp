@@ -135,6 +135,7 @@ void column_store::start_block(entry& column, std::size_t kept, std::uint32_t en
   const auto allowed = std::min(column_bytes_max, room() == 0 ? 0 : room() + 3 * bytes_of_blocks(merged));
   column.builder = std::make_unique<column_builder>(column.key, source_, merged, column.rows(), end, allowed);
   column.target = end;
+  if (column.rows() == 0) column.builder->restore_from(find_saved(column.key));
   const auto is_stored = [&column](const stored_column& one) { return one.is_of(column.key.path, column.key.words); };
   const auto stored = std::ranges::find_if(stored_, is_stored);
   if (stored == stored_.end() || column.key.kind != column_kind::values || column.rows() != 0) return;
@@ -142,9 +143,26 @@ void column_store::start_block(entry& column, std::size_t kept, std::uint32_t en
   stored_.erase(stored);
 }
 
-void column_store::adopt(std::vector<stored_column> stored) {
+void column_store::adopt(std::vector<stored_column> stored, saved_columns saved) {
   const std::lock_guard hold(mutex_);
   stored_ = std::move(stored);
+  saved_ = std::move(saved);
+  has_saved_ = !saved_.empty();
+}
+
+std::shared_ptr<const saved_column> column_store::find_saved(const column_key& key) const {
+  const auto found = std::ranges::find_if(saved_, [&key](const auto& one) { return one->is_of(key.path, key.words); });
+  return found != saved_.end() && key.kind == column_kind::values ? *found : nullptr;
+}
+
+column_blocks column_store::excerpt(const column_key& key, std::uint32_t rows, const std::vector<std::string>& values,
+                                    bool prefixes) const {
+  if (!has_saved_ || has_blocks(key)) return nullptr;
+  lock held(mutex_);
+  const auto saved = find_saved(key);
+  held.unlock();
+  auto found = saved ? saved->excerpt(key.words, values, prefixes) : nullptr;
+  return found ? with_block({}, {0, rows, std::move(found)}) : nullptr;
 }
 
 bool column_store::resume(lock& held, entry& column, std::chrono::microseconds at_most, std::size_t text_max,
@@ -215,6 +233,7 @@ std::size_t column_store::bytes() const {
   const std::lock_guard hold(mutex_);
   std::size_t total = 0;
   for (const auto& one : stored_) total += one.values.size();
+  for (const auto& one : saved_) total += one->bytes();
   for (const auto& column : entries_) {
     total += column->bytes + (column->builder ? column->builder->text_bytes() : 0);
     for (const auto& block : *column->blocks) total += sizeof(column_cache) + block.values->cache().bytes();

@@ -21,7 +21,11 @@ class column_store {
   /// For the writer: indexes up to row `end`, unless rows before `first` are missing too. Never merges.
   void append(const column_key& key, std::uint32_t first, std::uint32_t end);
   /// Each stands in for the payloads when its key is first collected.
-  void adopt(std::vector<stored_column> stored);
+  void adopt(std::vector<stored_column> stored, saved_columns saved);
+  bool has_saved() const { return has_saved_; }
+  /// For a lookup in a key that is saved, and has no block yet: as `saved_column::excerpt`. Otherwise null.
+  column_blocks excerpt(const column_key& key, std::uint32_t rows, const std::vector<std::string>& values,
+                        bool prefixes) const;
   void forget(const column_key& key);
   /// As `value_index::built_columns`.
   column_blocks built(const payload_path& path) const;
@@ -41,6 +45,7 @@ class column_store {
   /// Null if there is no room for the key.
   std::shared_ptr<entry> entry_for(const column_key& key, std::uint32_t rows);
   std::size_t room() const;
+  std::shared_ptr<const saved_column> find_saved(const column_key& key) const;
   /// Gives the entry a builder that replaces the blocks from number `kept` on and reaches row `end`.
   void start_block(entry& column, std::size_t kept, std::uint32_t end);
   /// Runs the entry's builder without the lock. True if its block is now in place.
@@ -57,6 +62,8 @@ class column_store {
   mutable std::mutex mutex_;
   std::vector<std::shared_ptr<entry>> entries_;
   std::vector<stored_column> stored_;
+  saved_columns saved_;
+  std::atomic<bool> has_saved_{false};
 };
 
 }  // namespace waggle

@@ -7,7 +7,7 @@ payload_lib = static_library('payload',
   custom_target(kwargs: core_unit, output: 'filter_binding.unity.cpp', input: [
     'filter_binder.cpp', 'filter_builder.cpp', 'filter_text.cpp', 'payload_index.cpp']),
   custom_target(kwargs: core_unit, output: 'value_index.unity.cpp', input: [
-    'column_builder.cpp', 'column_store.cpp', 'read_counters.cpp', 'selected_rows.cpp', 'selection.cpp',
+    'column_builder.cpp', 'column_store.cpp', 'read_counters.cpp', 'saved_column.cpp', 'selected_rows.cpp', 'selection.cpp',
     'stored_column.cpp', 'value_index.cpp']),
   include_directories: root_inc, dependencies: [base_dep, roaring_dep])
 payload_dep = declare_dependency(link_with: payload_lib, dependencies: [base_dep])

@@ -153,9 +153,12 @@ class column_evaluator {
     const auto* words = std::get_if<has_words>(&test);
     if (words == nullptr) return by_values(path, test);
     const column_key key{column_kind::values, path, words->tokens};
-    if (!words->across_values && ++word_tests_ <= word_tests_on_values_max && !columns_.has_blocks(key))
+    const auto saved = words->how == has_words::mode::except
+                           ? nullptr
+                           : columns_.excerpt(key, end_, words->words, words->tokens.matches_prefixes());
+    if (!saved && !words->across_values && ++word_tests_ <= word_tests_on_values_max && !columns_.has_blocks(key))
       if (auto found = by_values(path, test); found.exact) return found;
-    return from_blocks(read(key), [&](const value_column& column, column_matches& out) {
+    return from_blocks(saved ? saved : read(key), [&](const value_column& column, column_matches& out) {
       out.exact &= column.select_words(*words, out.rows);
       return true;
     });
@@ -165,7 +168,11 @@ class column_evaluator {
     const auto prefix = json_prefix(test);
     const auto text_max =
         value_column::is_looked_up(test) || !prefix.empty() ? column_store::any_text : value_column::asked_text_max;
-    return from_blocks(read({column_kind::values, path}, text_max),
+    const auto* listed = columns_.has_saved() ? std::get_if<is_one_of>(&test) : nullptr;
+    const auto saved = listed != nullptr && listed->set.whole_floats().empty()
+                           ? columns_.excerpt({column_kind::values, path}, end_, listed->set.texts(), false)
+                           : nullptr;
+    return from_blocks(saved ? saved : read({column_kind::values, path}, text_max),
                        [&](const value_column& column, column_matches& out) {
                          if (prefix.empty()) return column.can_tell(test) && column.select(test, out.rows);
                          column.select_text(prefix, out.rows, true);

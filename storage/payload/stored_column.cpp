@@ -8,16 +8,12 @@
 #include "storage/payload/uuid.hpp"
 
 namespace waggle {
-namespace {
 
-/// A tokenizer whose tokens change needs another name.
 std::string stored_name_of(const tokenizer& words) {
   if (!words) return {};
   if (words == tokenizer(&uuid_tokens)) return "uuid";
   return "words" + std::string(words.schema());
 }
-
-}  // namespace
 
 bool stored_column::is_of(const payload_path& key, const tokenizer& words) const {
   return path == key && tokenizer_name == stored_name_of(words);

@@ -12,6 +12,9 @@
 
 namespace waggle {
 
+/// A tokenizer whose tokens change needs another name.
+std::string stored_name_of(const tokenizer& words);
+
 struct stored_column {
   payload_path path;
   std::string tokenizer_name;

@@ -60,6 +60,7 @@ class value_column {
   bool select_words(const has_words& test, row_collector& out) const;
   /// Those with a value that is not null, even if it has no words. It ends with the last of them.
   const row_bits& rows_with_values() const { return with_values_; }
+  bool has_several_strings() const { return several_strings_; }
   /// Adds the rows of the value with this text, or of all that begin with it.
   void select_text(std::string_view wanted, row_collector& out, bool as_prefix = false) const;
   /// Whether values are found by order instead of being asked one by one.
@@ -145,6 +146,11 @@ class value_collector {
   std::string stored() const;
   /// In place of collecting. False, and nothing changes, if `stored` is malformed.
   bool restore(std::string_view stored);
+  // The same from a `saved_column`, value by value.
+  /// False if the value is malformed, or known already. `rows` ascend.
+  bool restore_value(std::string_view text, std::span<const std::uint32_t> rows);
+  void finish_restore(row_bits with_values, bool several_strings);
+  void cancel_restore();
 
  private:
   void add(std::string text, std::size_t more_bytes);

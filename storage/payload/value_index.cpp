@@ -76,7 +76,9 @@ void value_index::cache(std::string_view text, const selected& rows) const {
   cached_.emplace(cached_.begin(), text, rows);
 }
 
-void value_index::adopt(std::vector<stored_column> stored) { columns_->adopt(std::move(stored)); }
+void value_index::adopt(std::vector<stored_column> stored) { columns_->adopt(std::move(stored), {}); }
+
+void value_index::adopt_saved(saved_columns saved) { columns_->adopt({}, std::move(saved)); }
 
 bool value_index::declare(const std::vector<declared_index>& indexes, const std::atomic<bool>& cancel) const {
   std::unique_lock hold(mutex_);
@@ -86,7 +88,7 @@ bool value_index::declare(const std::vector<declared_index>& indexes, const std:
     if (const auto key = declared_key(index); key && std::ranges::count(indexes, index) == 0) columns_->forget(*key);
   for (const auto& index : indexes)
     if (const auto key = declared_key(index); key && !columns_->complete(*key, rows_, cancel)) return false;
-  columns_->adopt({});  // what is left is no longer declared
+  columns_->adopt({}, {});  // what is left is no longer declared
   hold.lock();
   declared_ = indexes;
   return true;

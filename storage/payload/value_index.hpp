@@ -16,6 +16,7 @@
 namespace waggle {
 
 class column_store;
+class saved_column;
 struct stored_column;
 
 using id_of_row = std::function<std::string_view(std::uint32_t row)>;
@@ -55,6 +56,7 @@ class value_index {
 
   /// Of a sealed segment, before it is read: these keys need no payloads.
   void adopt(std::vector<stored_column> stored);
+  void adopt_saved(std::vector<std::shared_ptr<const saved_column>> saved);
   /// Collects these keys, as far as there is room, and forgets those that are no longer declared. Reads all payloads
   /// once per key: one background thread at a time. False if cancelled.
   bool declare(const std::vector<declared_index>& indexes, const std::atomic<bool>& cancel) const;

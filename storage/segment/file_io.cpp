@@ -41,7 +41,8 @@ failure io_failure(int error, std::string_view act, const std::string& path) {
   return f;
 }
 
-durable_file::durable_file(std::string path) : path_(std::move(path)), temp_path_(path_ + ".tmp"), is_sealed_(guard_of(path_).has_value()) {
+durable_file::durable_file(std::string path) : path_(std::move(path)), temp_path_(path_ + ".tmp"), is_sealed_(!path_.empty() && guard_of(path_)) {
+  if (path_.empty()) return;
   fd_ = ::open(temp_path_.c_str(), O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0640);
   if (fd_ < 0) fail(errno, "create");
 }
@@ -78,6 +79,7 @@ void durable_file::write(std::string_view bytes) {
 }
 
 void durable_file::drain() {
+  if (path_.empty()) return;
   write(buffer_);
   buffer_.clear();
 }
@@ -103,6 +105,7 @@ void durable_file::reserve(std::size_t bytes) {
 }
 
 void durable_file::overwrite(std::uint64_t offset, std::string_view bytes) {
+  if (path_.empty()) return static_cast<void>(buffer_.replace(offset, bytes.size(), bytes));
   drain();
   if (failed_) return;
   if (const int error = sealed_ ? sealed_->overwrite(offset, bytes) : write_all(fd_, bytes, offset)) fail(error, "write");
@@ -124,6 +127,7 @@ result<mapped_file> durable_file::map() const {
 }
 
 result<void> durable_file::commit() {
+  if (path_.empty()) return {};
   drain();
   if (const int error = !failed_ && sealed_ ? sealed_->finish() : 0) fail(error, "write");
   if (!failed_ && ::fsync(fd_) != 0) fail(errno, "fsync");
@@ -237,6 +241,13 @@ result<mapped_file> mapped_file::reserve_addresses(std::uint64_t size, std::stri
   return mapped_file(base, size, std::move(path), -1);
 }
 
+mapped_file mapped_file::of_bytes(std::string_view bytes) {
+  aligned_array<char> copy(bytes.begin(), bytes.end());
+  mapped_file file(copy.data(), copy.size(), {}, -1);
+  file.copy_ = std::move(copy);
+  return file;
+}
+
 void mapped_file::release(std::string_view part) const {
   // Whole pages only.
   const auto page = static_cast<std::uintptr_t>(::sysconf(_SC_PAGESIZE));
@@ -269,11 +280,11 @@ mapped_file::mapped_file(const void* base, std::size_t size, std::string path, i
 
 mapped_file::mapped_file(mapped_file&& other) noexcept
     : base_(std::exchange(other.base_, nullptr)), size_(std::exchange(other.size_, 0)), shows_file_(other.shows_file_),
-      path_(std::move(other.path_)), guard_(std::move(other.guard_)) {}
+      path_(std::move(other.path_)), guard_(std::move(other.guard_)), copy_(std::move(other.copy_)) {}
 
 mapped_file::~mapped_file() {
   guard_.reset();
-  if (base_) ::munmap(const_cast<void*>(base_), std::max<std::size_t>(size_, 1));
+  if (base_ && copy_.empty()) ::munmap(const_cast<void*>(base_), std::max<std::size_t>(size_, 1));
 }
 
 }  // namespace waggle

@@ -11,6 +11,7 @@
 
 #include "base/error.hpp"
 #include "base/mapping_guard.hpp"
+#include "storage/index/aligned_array.hpp"
 
 namespace waggle {
 
@@ -24,6 +25,7 @@ class sealed_writer;
 /// removes what was not committed. Errors stick: after the first one every call does nothing and `commit` reports it.
 class durable_file {
  public:
+  /// With an empty path there is no file: the bytes stay in memory until `take`, and cannot be read or mapped.
   explicit durable_file(std::string path);
   ~durable_file();
   durable_file(const durable_file&) = delete;
@@ -44,6 +46,7 @@ class durable_file {
   result<mapped_file> map() const;
   /// fsync, rename over `path`, fsync of the directory.
   result<void> commit();
+  std::string take() { return std::move(buffer_); }
 
  private:
   void write(std::string_view bytes);
@@ -99,6 +102,8 @@ class mapped_file {
   static result<mapped_file> reserve(const file_reader& file);
   /// To look at them marks the mapping as damaged.
   static result<mapped_file> reserve_addresses(std::uint64_t size, std::string path);
+  /// A copy on the heap, without a path.
+  static mapped_file of_bytes(std::string_view bytes);
   ~mapped_file();
   mapped_file(mapped_file&& other) noexcept;
   mapped_file& operator=(mapped_file&&) = delete;
@@ -125,6 +130,7 @@ class mapped_file {
   bool shows_file_;
   std::string path_;
   std::unique_ptr<mapping_guard> guard_;
+  aligned_array<char> copy_;
 };
 
 }  // namespace waggle

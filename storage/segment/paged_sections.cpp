@@ -61,6 +61,10 @@ void paged_sections::request(const vector_block& block, std::span<const std::uin
   blocks_->request(extents);
 }
 
+void paged_sections::read_links(std::span<const std::uint32_t> unread, std::uint32_t* out) const {
+  read_ranges(std::array{range_of(unread.data(), out, unread.size_bytes())});
+}
+
 std::span<const float> paged_sections::read_floats(std::span<const float> unread, std::vector<float>& buffer) const {
   if (!is_on_disk(unread.data())) return unread;
   buffer.resize(unread.size());

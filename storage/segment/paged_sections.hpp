@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "storage/index/aligned_array.hpp"
+#include "storage/index/graph_view.hpp"
 #include "storage/index/vector_block.hpp"
 #include "storage/segment/block_reader.hpp"
 #include "storage/segment/row_source.hpp"
@@ -14,14 +15,15 @@
 
 namespace waggle {
 
-class paged_sections final : public row_reader, public list_reader {
+class paged_sections final : public row_reader, public list_reader, public link_reader {
  public:
-  /// `resident`: the bytes of the other sections.
+  /// `resident`: the bytes of the other sections, unless those are read in place.
   paged_sections(std::shared_ptr<const mapped_file> mapping, std::unique_ptr<block_reader> blocks,
                  std::vector<aligned_array<char>> resident);
 
   void read(const vector_block& block, const std::uint32_t* rows, std::size_t count, float* out) const override;
   void request(const vector_block& block, std::span<const std::uint32_t> rows) const override;
+  void read_links(std::span<const std::uint32_t> unread, std::uint32_t* out) const override;
   std::string copy_of(std::string_view unread) const override;
   /// `unread` itself if it is resident, else its copy in `buffer`.
   std::span<const float> read_floats(std::span<const float> unread, std::vector<float>& buffer) const;

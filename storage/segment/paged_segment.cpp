@@ -1,6 +1,8 @@
-// The parts of `segment` that concern paged files (ADR 0122).
+// The parts of `segment` that concern paged files (ADR 0122), and cold ones (ADR 0141).
+#include <algorithm>
 #include <utility>
 
+#include "storage/segment/index_file.hpp"
 #include "storage/segment/paged_sections.hpp"
 #include "storage/segment/segment.hpp"
 #include "storage/segment/stored_index.hpp"
@@ -8,7 +10,6 @@
 namespace waggle {
 
 result<void> segment::take_stored_index(byte_reader& indexes) {
-  if (vectors_.data != nullptr) vectors_.reader = paged_.get();
   if (!graph_) return {};
   auto index = read_stored_index(indexes, *graph_, vectors_, layout_.find(section::product_codes));
   if (!index) return index.error();
@@ -19,6 +20,17 @@ result<void> segment::take_stored_index(byte_reader& indexes) {
   checked_ = std::make_shared<const checked_graph>(*graph_, vectors_, std::move(index->duplicates),
                                                    std::move(index->calibration));
   return {};
+}
+
+void segment::take_saved_graph(const saved_graph& saved) {
+  if (!graph_) return;
+  // A search by rough codes is wider than its `ef` says, and the calibration relies on that.
+  const auto widened = [&saved](std::size_t ef) { return ef == checked_graph::must_scan ? ef : ef * saved.reach; };
+  auto found = saved.calibration;
+  if (saved.reach > 1) found.like_rows.ef = widened(std::max<std::size_t>(found.like_rows.ef, hnsw_params{}.ef_search));
+  for (auto& one : found.distant) one.ef = widened(one.ef);
+  graph_->reader = paged_.get();
+  checked_ = std::make_shared<const checked_graph>(*graph_, vectors_, saved.duplicates, std::move(found));
 }
 
 row_fields segment::partial_row(std::size_t number, row_parts parts) const {

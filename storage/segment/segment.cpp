@@ -5,7 +5,6 @@
 #include <bit>
 #include <cmath>
 
-#include "base/checksum.hpp"
 #include "base/limits.hpp"
 #include "base/log.hpp"
 #include "base/time_slice.hpp"
@@ -15,13 +14,13 @@
 #include "storage/index/spare_cores.hpp"
 #include "storage/payload/stored_column.hpp"
 #include "storage/segment/graph_codes.hpp"
+#include "storage/segment/index_file.hpp"
 #include "storage/segment/paged_sections.hpp"
 #include "storage/segment/row_checksums.hpp"
 #include "storage/segment/segment_file.hpp"
 #include "storage/segment/segment_reads.hpp"
 #include "storage/vector_codec.hpp"
 #include "storage/segment/searched_text.hpp"
-#include "storage/segment/saved_calibration.hpp"
 #include "storage/text/word_lists.hpp"
 
 namespace waggle {
@@ -260,24 +259,19 @@ class segment_checker {
   const std::uint64_t rows_;
 };
 
-void segment::check_graph(const std::string& path) {
+void segment::check_graph(const saved_graph* saved) {
   if (!graph_) return;
-  // An attribute would say something about an encrypted file's content.
-  const bool saves = file_->shows_file();
-  const saved_calibration::subject subject{static_cast<std::uint64_t>(layout_.container.data() - file_->bytes().data()),
-                                           crc32c(layout_.container.substr(0, segment_header_bytes)), codes_ ? codes_->bytes() : 0};
-  const auto saved = saves ? saved_calibration::load(path, subject) : std::nullopt;
-  auto duplicates = saved && !saved->has_duplicates ? duplicate_rows() : duplicate_rows(vectors_);
+  auto duplicates = saved ? saved->duplicates : duplicate_rows(vectors_);
   duplicates.sort_groups([this](std::uint32_t a, std::uint32_t b) { return row(a).id < row(b).id; });
-  checked_ = saved ? std::make_shared<const checked_graph>(*graph_, vectors_, std::move(duplicates), saved->found)
-                   : std::make_shared<const checked_graph>(*graph_, vectors_, std::move(duplicates));
-  if (saves && !saved && !damaged()) saved_calibration{checked_->duplicates().rows() != 0, checked_->calibrated()}.save(path, subject);
+  probed_ = !saved || saved->code_bytes != (codes_ ? codes_->bytes() : 0);
+  checked_ = probed_ ? std::make_shared<const checked_graph>(*graph_, vectors_, std::move(duplicates))
+                     : std::make_shared<const checked_graph>(*graph_, vectors_, std::move(duplicates), saved->calibration);
 }
 
 void segment::encode_bounds(const std::string& path) {
   constexpr std::size_t rows_min = 256;  // a scan reads so many floats before it has a bound
   const auto& v = vectors_;
-  if (graph_ || v.count <= rows_min || v.measure == metric::manhattan || !coded_bounds::suits(v.dimension)) return;
+  if (graph_ || cold_ || v.count <= rows_min || v.measure == metric::manhattan || !coded_bounds::suits(v.dimension)) return;
   if (path.ends_with(segment_ending({0, 0, 0}))) return;  // a spill file is there to free the heap
   auto bounds = std::make_shared<coded_bounds>(v.count, v.dimension);
   std::vector<float> buffer;
@@ -369,6 +363,10 @@ row_fields segment::unread_row(std::size_t i) const {
   return fields;
 }
 
+std::uint64_t segment::row_bytes() const {
+  return id_bytes_.size() + payload_bytes_.size() - segment_payload_padding + floats().size() + sparse_indices_.size_bytes() + sparse_values_.size_bytes();
+}
+
 std::uint64_t segment::evictable_bytes() const {
   if (!file_->shows_file() || locks_segments || paged_) return 0;
   auto bytes = layout_.container.size() - (stored_ ? floats().size() : 0) - (packed_ ? links().size() : 0);
@@ -402,7 +400,8 @@ encoding encoding_for(const vector_space& stored, encoding of_default, std::span
   return encoding::none;
 }
 
-result<void> segment::load(const std::string& path, byte_reader& stored_indexes) {
+result<void> segment::load(const std::string& path, byte_reader& stored_indexes, const saved_container* saved) {
+  cold_ = paged_ && saved;
   if (auto sound = segment_checker(*this, stored_indexes).run(); !sound) return sound;
   if (!paged_) checksums_ = std::make_shared<const row_checksums>(*this, layout_, whole_, rows_in_whole_);
   const auto payload_of = [this](std::uint32_t number) {
@@ -414,10 +413,13 @@ result<void> segment::load(const std::string& path, byte_reader& stored_indexes)
   values_.emplace(static_cast<std::uint32_t>(rows()), payload_of,
                   column_bytes_allowed((whole_ ? whole_ : this)->payload_bytes_.size(), rows()), id_of);
   encode_bounds(path);
-  if (paged_) return take_stored_index(stored_indexes);
-  check_graph(path);
+  if (saved) values_->adopt_saved(saved->columns);
+  if (paged_ && vectors_.data) vectors_.reader = paged_.get();
+  if (cold_ && saved->graph) take_saved_graph(*saved->graph);
+  if (paged_) return cold_ ? result<void>() : take_stored_index(stored_indexes);
+  check_graph(saved && saved->graph ? &*saved->graph : nullptr);
   leave_on_disk(path);
-  if (const auto locked = locks_segments ? lock() : result<void>(); !locked)
+  if (const auto locked = locks_segments && !is_packed() ? lock() : result<void>(); !locked)
     log_event(log_level::warn, "storage", "a segment can't be locked in memory; see ulimit -l", {{"file", path}, {"why", locked.error().message}});
   return {};
 }
@@ -440,7 +442,8 @@ result<std::shared_ptr<segment>> open_segment(const segment_file& file, const sh
   const auto& mapping = file.mapping;
   byte_reader indexes(file.stored_indexes);
   std::shared_ptr<segment> opened(new segment(mapping, file.paged, file.containers.front(), vectors_as));
-  if (auto loaded = opened->load(path, indexes); !loaded) return loaded.error();
+  const auto* saved = file.saved ? file.saved->containers.data() : nullptr;
+  if (auto loaded = opened->load(path, indexes, saved); !loaded) return loaded.error();
   for (const auto& part : std::span(file.containers).subspan(1)) {
     byte_reader r(part.find(section::space).value_or(std::string_view()));
     auto space = vector_codec::read_space(r);
@@ -450,7 +453,7 @@ result<std::shared_ptr<segment>> open_segment(const segment_file& file, const sh
     std::unique_ptr<segment> one(new segment(mapping, file.paged, part, encoding_for(space, vectors_as, declared)));
     one->whole_ = opened.get();
     one->space_ = std::move(space);
-    if (auto loaded = one->load(path, indexes); !loaded) return loaded.error();
+    if (auto loaded = one->load(path, indexes, saved ? ++saved : nullptr); !loaded) return loaded.error();
     if (is_default) opened->default_space_ = one.get();
     opened->spaces_.push_back(std::move(one));
   }
@@ -459,6 +462,9 @@ result<std::shared_ptr<segment>> open_segment(const segment_file& file, const sh
     for (const auto& space : opened->spaces_) space->values_->adopt(read_stored_columns(indexes));
   }
   if (!indexes.done()) return corrupt_segment("trailer", "has other indexes than the file has containers");
+  opened->identity_ = file.identity;
+  const auto was_probed = [](const auto& part) { return part->probed_; };
+  if (saved && !was_probed(opened) && std::ranges::none_of(opened->spaces_, was_probed)) opened->saved_indexes_ = file.saved->declared;
   mapping->guard().set_tag(segment_reads::tag_of(expected.owner, expected.collection));
   if (auto sound = mapping->check(); !sound) return sound.error();
   return opened;

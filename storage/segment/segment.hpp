@@ -28,6 +28,8 @@ class checked_graph;
 class coded_bounds;
 class paged_sections;
 class row_checksums;
+struct saved_container;
+struct saved_graph;
 struct segment_file;
 
 /// Bytes of a segment that are or may be in memory, by what they serve.
@@ -61,6 +63,16 @@ class segment final : public row_source, private named_vector_source {
   std::span<const float> read_floats(std::span<const float> unread, std::vector<float>& buffer) const override;
   /// Null unless vectors, payloads and level 0 of the graph stay on disk, where they must not be read in place.
   const paged_sections* paged() const { return paged_.get(); }
+  /// Paged by its index file, without codes, until the whole file has been read (ADR 0141).
+  bool is_cold() const { return cold_; }
+  /// On the heap, without a file.
+  bool is_packed() const { return file_->path().empty(); }
+  /// As `segment_file::identity`.
+  std::uint32_t identity() const { return identity_; }
+  /// The `signature_of` the payload indexes in its index file. None if it was opened without one, or with other codes.
+  const std::optional<std::string>& saved_indexes() const { return saved_indexes_; }
+  /// Of all rows: ids, payloads and vectors. Not of a segment with spaces.
+  std::uint64_t row_bytes() const;
   const document_terms* terms(std::size_t) const override { return nullptr; }
 
   vector_block vectors() const { return vectors_; }
@@ -100,8 +112,9 @@ class segment final : public row_source, private named_vector_source {
   segment(std::shared_ptr<const mapped_file> file, std::shared_ptr<const paged_sections> paged, segment_layout layout, encoding vectors_as)
       : file_(std::move(file)), paged_(std::move(paged)), layout_(std::move(layout)), vectors_as_(vectors_as) {}
   /// Checks its container and makes what is kept in memory.
-  result<void> load(const std::string& path, byte_reader& stored_indexes);
+  result<void> load(const std::string& path, byte_reader& stored_indexes, const saved_container* saved);
   result<void> take_stored_index(byte_reader& indexes);
+  void take_saved_graph(const saved_graph& saved);
   std::uint64_t paged_bytes() const;
   /// Valid until this thread's next call.
   std::string_view paged_payload(std::size_t number) const;
@@ -109,7 +122,7 @@ class segment final : public row_source, private named_vector_source {
   std::optional<vector_view> find_named(seq_no row, std::string_view name) const override;
   std::vector<vector_view> all_named(seq_no row) const override;
   sparse_view sparse_at(std::size_t number) const;
-  void check_graph(const std::string& path);
+  void check_graph(const saved_graph* saved);
   void encode_bounds(const std::string& path);
   void leave_on_disk(const std::string& path);
   /// All but the vectors that are left on disk.
@@ -144,6 +157,10 @@ class segment final : public row_source, private named_vector_source {
   vector_space space_;
   std::span<const std::uint64_t> vector_offsets_;
   std::span<const float> multivectors_;
+  bool cold_ = false;
+  bool probed_ = false;  ///< its graph's calibration was not saved
+  std::uint32_t identity_ = 0;
+  std::optional<std::string> saved_indexes_;
 };
 
 /// Maps the file and checks owner, collection, shard, metric, dimension, every checksum, every bound and every float.

@@ -1,7 +1,9 @@
 #include "storage/segment/segment_verify.hpp"
 
 #include <algorithm>
+#include <utility>
 
+#include "base/checksum.hpp"
 #include "base/codec.hpp"
 #include "storage/segment/segment.hpp"
 #include "storage/segment/segment_trailer.hpp"
@@ -9,9 +11,31 @@
 namespace waggle {
 namespace {
 
+class block_summer {
+ public:
+  void add(std::string_view bytes) {
+    while (!bytes.empty()) {
+      const auto part = bytes.substr(0, segment_block_bytes - block_.size());
+      bytes.remove_prefix(part.size());
+      if (block_.append(part).size() < segment_block_bytes) continue;
+      checksums_.push_back(crc32c(block_));
+      block_.clear();
+    }
+  }
+  std::vector<std::uint32_t> finish() {
+    if (!block_.empty()) checksums_.push_back(crc32c(block_));
+    return std::move(checksums_);
+  }
+
+ private:
+  std::string block_;
+  std::vector<std::uint32_t> checksums_;
+};
+
 class file_verifier {
  public:
-  file_verifier(const file_reader& file, const read_pacer& pace) : file_(file), pace_(pace) {}
+  file_verifier(const file_reader& file, const read_pacer& pace, block_summer* blocks = nullptr)
+      : file_(file), pace_(pace), blocks_(blocks) {}
 
   result<void> run(const shard_key& expected) {
     bool has_trailer = false;
@@ -39,6 +63,7 @@ class file_verifier {
     auto bytes = file_.read(at_, size);
     if (!bytes) return corrupt_segment("file", bytes.error().log_text);
     at_ += size;
+    if (blocks_ != nullptr) blocks_->add(*bytes);
     return bytes;
   }
 
@@ -80,6 +105,7 @@ class file_verifier {
 
   const file_reader& file_;
   const read_pacer& pace_;
+  block_summer* blocks_;
   std::uint64_t at_ = 0;
 };
 
@@ -100,6 +126,15 @@ result<void> verify_segment_file(const std::string& path, const shard_key& expec
   const auto file = file_reader::open(path);
   if (!file) return file.error();
   return file_verifier(*file, pace).run(expected);
+}
+
+result<std::vector<std::uint32_t>> verified_block_checksums(const std::string& path, const shard_key& expected,
+                                                            const read_pacer& pace) {
+  const auto file = file_reader::open(path);
+  if (!file) return file.error();
+  block_summer blocks;
+  if (auto sound = file_verifier(*file, pace, &blocks).run(expected); !sound) return sound.error();
+  return blocks.finish();
 }
 
 result<void> verify_segment(const segment& loaded, const read_pacer& pace) {

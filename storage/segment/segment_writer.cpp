@@ -65,6 +65,8 @@ class writer {
     return file_.commit();
   }
 
+  std::string take() { return file_.take(); }
+
  private:
   void end_container(const segment_header& header) {
     file_.overwrite(container_at_, encode_header(header, table_, file_.size() - container_at_));
@@ -302,6 +304,12 @@ bool holds_files_in_memory(const std::string& directory) { return guard_of(direc
 result<void> write_segment(const std::string& path, const segment_plan& plan, std::span<const picked_row> rows,
                            const std::atomic<bool>& cancel) {
   return writer(path, plan, rows, cancel).run();
+}
+
+result<std::string> encode_segment(const segment_plan& plan, std::span<const picked_row> rows, const std::atomic<bool>& cancel) {
+  writer in_memory({}, plan, rows, cancel);
+  if (auto done = in_memory.run(); !done) return done.error();
+  return in_memory.take();
 }
 
 }  // namespace waggle

@@ -57,5 +57,7 @@ std::uint64_t build_cache_bytes(std::uint64_t vector_bytes);
 /// all. The same rows and plan give the same bytes, unless a graph continues from a checkpoint. Errors: storage_full, io_error, shutting_down (cancelled).
 result<void> write_segment(const std::string& path, const segment_plan& plan, std::span<const picked_row> rows,
                            const std::atomic<bool>& cancel);
+/// The same bytes in memory, of a plan without graphs and without a trailer.
+result<std::string> encode_segment(const segment_plan& plan, std::span<const picked_row> rows, const std::atomic<bool>& cancel);
 
 }  // namespace waggle

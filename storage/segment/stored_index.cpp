@@ -49,6 +49,8 @@ std::unique_ptr<row_codes> read_codes(byte_reader& in, const vector_block& block
   return nullptr;
 }
 
+}  // namespace
+
 void write_duplicates(byte_writer& out, const duplicate_rows& duplicates) {
   out.varint(duplicates.groups().size());
   for (const auto& group : duplicates.groups()) {
@@ -86,8 +88,6 @@ checked_graph::calibration read_calibration(byte_reader& in) {
   for (auto left = in.varint(); left > 0 && in.ok(); --left) found.distant.push_back({in.fixed<float>(), in.varint()});
   return found;
 }
-
-}  // namespace
 
 void write_stored_index(byte_writer& out, const graph_view& graph, vector_block block, encoding vectors_as,
                         std::optional<std::string_view> product_section,

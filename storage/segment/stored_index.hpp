@@ -22,6 +22,11 @@ struct stored_index {
   checked_graph::calibration calibration;
 };
 
+void write_duplicates(byte_writer& out, const duplicate_rows& duplicates);
+duplicate_rows read_duplicates(byte_reader& in, std::size_t rows);
+void write_calibration(byte_writer& out, const checked_graph::calibration& found);
+checked_graph::calibration read_calibration(byte_reader& in);
+
 /// Computes one. `id_before` orders the rows that have the same vector.
 void write_stored_index(byte_writer& out, const graph_view& graph, vector_block block, encoding vectors_as,
                         std::optional<std::string_view> product_section,

@@ -8,7 +8,9 @@
 #include "base/work_limit.hpp"
 #include "storage/segment/carried_graph.hpp"
 #include "storage/segment/graph_checkpoint.hpp"
+#include "storage/segment/index_file.hpp"
 #include "storage/segment/link_reuse.hpp"
+#include "storage/segment/segment_file.hpp"
 #include "storage/segment/segment_verify.hpp"
 #include "storage/segment/segment_writer.hpp"
 #include "storage/shard/memory_lists.hpp"
@@ -45,11 +47,8 @@ std::size_t build_job::rows() const {
   return rows;
 }
 
-result<bool> build_job::write(const std::string& path, built_segment& built, const std::atomic<bool>& cancel) const {
+std::vector<picked_row> build_job::live_rows() const {
   std::vector<picked_row> rows;
-  std::vector<const segment*> files;
-  std::vector<indexed_text> texts;
-  link_reuse reuse;
   const bool continues = std::ranges::any_of(sources_, &source::keeps_links);
   for (const auto& source : sources_) {
     end_slice_if_over();
@@ -59,6 +58,31 @@ result<bool> build_job::write(const std::string& path, built_segment& built, con
         if (continues && dead_by_ ? s.visible(i, *dead_by_) : s.deleted_at(i) == 0)
           rows.push_back({source.run.get(), static_cast<std::uint32_t>(s.first + i)});
     });
+  }
+  return rows;
+}
+
+result<std::shared_ptr<segment>> build_job::pack(const std::atomic<bool>& cancel) const {
+  const auto rows = live_rows();
+  if (rows.empty()) return std::shared_ptr<segment>();
+  std::vector<indexed_text> texts;
+  for (const auto& source : sources_) texts.push_back(text_index_of(*source.run));
+  segment_plan plan{config_.key, config_.measure, config_.dimension, target_.range, std::nullopt};
+  plan.analysis = config_.analysis;
+  plan.texts = texts;
+  const auto bytes = encode_segment(plan, rows, cancel);
+  const auto file = bytes ? open_packed_segment_file(*bytes) : bytes.error();
+  if (!file) return file.error();
+  return open_segment(*file, config_.key, config_.measure, config_.dimension, config_.vectors_as, config_.spaces);
+}
+
+result<bool> build_job::write(const std::string& path, built_segment& built, const std::atomic<bool>& cancel) const {
+  const auto rows = live_rows();
+  std::vector<const segment*> files;
+  std::vector<indexed_text> texts;
+  link_reuse reuse;
+  const bool continues = std::ranges::any_of(sources_, &source::keeps_links);
+  for (const auto& source : sources_) {
     if (const auto* file = source.run->file()) reuse.offer(*files.emplace_back(file), source.keeps_links);
     texts.push_back(text_index_of(*source.run));
   }
@@ -113,10 +137,20 @@ result<built_segment> build_job::run(const std::atomic<bool>& cancel) const {
     if (!any) return any.error();
     if (!*any) return built;
   }
-  if (kind_ != job_kind::index) {
+  if (kind_ == job_kind::save) {
+    // A failure costs only time at the next load.
+    static_cast<void>(write_index_file(*sources_.front().run->file(), config_.indexes, cancel));
+    return built;
+  }
+  if (kind_ == job_kind::pack) {
+    auto packed = pack(cancel);
+    if (!packed) return packed.error();
+    if (!*packed) return built;
+    built.file = std::move(*packed);
+  } else if (kind_ != job_kind::index) {
     auto opened = open_segment(path, config_.key, config_.measure, config_.dimension, config_.vectors_as, config_.spaces, config_.blocks);
     const bool unusable = !opened && (opened.error().code == ec::corrupt_data || opened.error().code == ec::not_found);
-    if (unusable && kind_ == job_kind::reopen) sources_.front().run->file()->mapping().guard().mark_damaged();
+    if (unusable && kind_ != job_kind::build) sources_.front().run->file()->mapping().guard().mark_damaged();
     if (!opened) return opened.error();
     built.file = std::move(*opened);
   }

@@ -13,10 +13,15 @@
 
 namespace waggle {
 
+struct picked_row;
+
 enum class job_kind : std::uint8_t {
   build,   ///< a new file takes the place of the sources
   reopen,  ///< the file of the only source is opened again, as the configuration says now
   index,   ///< it stays as it is, and gets its declared indexes
+  warm,    ///< as `reopen`, of a cold segment
+  save,    ///< it stays as it is, and gets an index file
+  pack,    ///< a segment on the heap takes the place of the sources
 };
 
 /// A finished job. Of a build, `file` is null when no row was alive: the runs vanish without a successor.
@@ -56,6 +61,9 @@ class build_job {
   result<built_segment> run(const std::atomic<bool>& cancel) const;
 
  private:
+  std::vector<picked_row> live_rows() const;
+  /// Null if no row is alive.
+  result<std::shared_ptr<segment>> pack(const std::atomic<bool>& cancel) const;
   /// False: no row is alive, and there is no file.
   result<bool> write(const std::string& path, built_segment& built, const std::atomic<bool>& cancel) const;
 

@@ -48,8 +48,10 @@ class row_run : public row_source {
   };
   /// The stretch that holds `row`.
   virtual stretch stretch_at(std::size_t row) const = 0;
-  /// The file behind the rows; null while they are in memory only.
+  /// The file behind the rows; null while they are growing.
   virtual const segment* file() const = 0;
+  /// False also for rows that are packed on the heap.
+  bool is_sealed() const { return file() && !file()->is_packed(); }
   /// Its payload index. A reader passes the row count of its view.
   virtual const value_index& values() const = 0;
   /// Heap that readers add to and that `bytes` leaves out. Any thread.

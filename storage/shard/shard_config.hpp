@@ -33,6 +33,7 @@ struct build_bounds {
   std::size_t join_ratio_max = 8;            ///< rows go into the graph of a segment up to so many times their number
   std::size_t absorbed_rows = 0;             ///< a build takes in neighbours with fewer rows, however small it is
   std::size_t step_rows = 1'048'576;         ///< of a backlog in one build; or a quarter of the segment before it
+  std::size_t cold_bytes_min = 32u << 20;    ///< a smaller file is read whole before its first search
   std::size_t load_bytes = limits::seal_bytes;  ///< a load keeps at most this much unsealed, and at most `seal_bytes`
 };
 
@@ -49,6 +50,7 @@ struct shard_config {
   std::vector<vector_space> spaces = {};  ///< how named vectors are indexed; rows may have others
   text_analysis analysis = {};            ///< of new rows and files; older ones may have another
   std::shared_ptr<block_cache> blocks = nullptr;  ///< set: the shard is on disk, and its files are paged (ADR 0122)
+  std::shared_ptr<block_cache> cold_blocks = nullptr;  ///< set: a load opens large files cold (ADR 0141)
 };
 /// Whether its new files get a trailer.
 bool writes_paged_files(const shard_config& config);

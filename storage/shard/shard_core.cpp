@@ -105,7 +105,11 @@ open_segments shard_core::open_files() const {
 void shard_core::adopt(segment_ref ref, std::shared_ptr<const segment> file) {
   const auto rows = file->rows();
   units_.push_back({std::make_shared<sealed_run>(std::move(file)), std::move(ref.file), ref.range, rows, 0});
-  for (std::size_t i = 0; i < rows; ++i) count_row(*units_.back().run, i, true);
+  const auto& run = *units_.back().run;
+  if (!run.file()->spaces().empty()) return count_live_rows(units_.back(), true);
+  live_.rows += rows, live_.bytes += run.file()->row_bytes();
+  const auto* text = run.file()->text();
+  for (std::uint32_t i = 0; text && i < rows; ++i) live_.text_length += text->length(i), live_.text_rows += text->length(i) != 0;
 }
 
 std::vector<seq_range> shard_core::missing_ranges() const {
@@ -153,6 +157,7 @@ result<void> shard_core::insert(row&& r) {
 }
 
 void shard_core::freeze() {
+  tail_is_open_ = false;
   if (active_unit_.rows == 0) return;
   active_unit_.range.last = last_row_;
   units_.push_back(std::move(active_unit_));
@@ -308,7 +313,7 @@ bool shard_core::is_outdated(const unit& u) const {
 
 bool shard_core::is_opened_otherwise(const unit& u) const {
   const auto* file = u.run->file();
-  return file && (has_other_codes(*file, config_) || (file->paged() != nullptr) != (config_.blocks && file->header().has_trailer));
+  return !u.file.empty() && (file->is_cold() || has_other_codes(*file, config_) || (file->paged() != nullptr) != (config_.blocks && file->header().has_trailer));
 }
 
 bool shard_core::lacks_trailer(const unit& u) const { return !u.file.empty() && writes_paged_files(config_) && !u.run->file()->header().has_trailer; }
@@ -384,14 +389,14 @@ void shard_core::carry_graph(std::vector<std::string> pieces) {
 
 void shard_core::install(built_segment built) {
   job_out_ = disk_full_ = false;
-  if (built.kind == job_kind::index) return;
-  carried_.reset();
+  if (built.kind == job_kind::index || built.kind == job_kind::save) return;
+  if (built.kind == job_kind::build) carried_.reset();
   // A build that was given up may still arrive: it counts only while its sources are where they were.
   const auto same = [](const unit& u, const auto& source) { return u.run == source; };
   const auto first = std::search(units_.begin(), units_.end(), built.sources.begin(), built.sources.end(), same);
   if (first == units_.end()) {
     const bool in_use = std::any_of(units_.begin(), units_.end(), [&](const unit& u) { return u.file == built.ref.file; });
-    if (built.file && !in_use) obsolete_.push_back(built.ref.file);
+    if (built.file && !in_use && built.kind == job_kind::build) obsolete_.push_back(built.ref.file);
     return;
   }
   const auto last = first + static_cast<std::ptrdiff_t>(built.sources.size());

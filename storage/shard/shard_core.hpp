@@ -53,7 +53,7 @@ class shard_core {
   /// Files whose terms another analysis made are due again, and are searched by theirs until then.
   void set_analysis(text_analysis analysis);
   /// Files that have others are due to get these.
-  void set_indexes(std::vector<declared_index> indexes) { config_.indexes = std::move(indexes); }
+  void set_indexes(std::vector<declared_index> indexes);
 
   /// Adds the next row. Errors: dimension_mismatch; internal_error when `r.seq` is not greater than that of
   /// every row before and of the last published view.
@@ -94,6 +94,14 @@ class shard_core {
   /// The next build that is due; none while one is out. Its result goes to `install`, its failure to `give_up`.
   /// Without `new_files`, only jobs on the files that it has.
   std::optional<build_job> next_job(bool new_files = true, write_pace pace = write_pace::forced);
+  // Jobs that change no file of the manifest (ADR 0141). They go the same way, and are none while one is out.
+  /// Reads a cold file whole. It goes before all others, because no build can start from a cold file.
+  std::optional<build_job> next_warm_job();
+  /// Writes an index file, once for each segment and its payload indexes.
+  std::optional<build_job> next_save_job();
+  /// Whether the newest rows are too few for a file, and would take much less memory without their growing word lists.
+  bool is_worth_packing() const;
+  std::optional<build_job> next_pack_job();
   /// Whether `next_job` would make a new file at that pace.
   bool has_build_at(write_pace pace) const;
   /// Puts the built segment in the place of its sources; publish afterwards to let searches use it. One that was given
@@ -120,6 +128,7 @@ class shard_core {
     std::size_t rows = 0;
     std::size_t dead = 0;
     bool incomplete = false;
+    bool saved = false;  ///< a job has tried to write its index file
     std::size_t live() const { return rows - dead; }
   };
   void start_active();
@@ -127,6 +136,8 @@ class shard_core {
   bool opens_as_wanted(const segment& file) const;
   shard_view::space_views views_of_spaces(const std::vector<shard_view::part>& parts);
   bool active_is_full() const;
+  /// The last unit, if it is packed and is planned as a part of the active run; else null.
+  const unit* packed_tail() const;
   unit* unit_holding(seq_no seq);
   bool remove(seq_no victim, seq_no at);
   void mark(unit& u, std::size_t row, seq_no at);
@@ -159,6 +170,7 @@ class shard_core {
   std::set<seq_no> lost_;                              // live, without their vectors
   std::uint64_t files_made_ = 0;
   bool job_out_ = false;
+  bool tail_is_open_ = false;  ///< nothing was frozen since the last pack began
   bool disk_full_ = false;
   build_job::graph_pieces carried_;
   std::shared_ptr<ef_choice> choice_;  ///< used while `hnsw.ef_search` is 0

@@ -48,12 +48,15 @@ std::optional<build_job> shard_core::next_job(bool new_files, write_pace pace) {
 shard_outline shard_core::outline() const {
   shard_outline shard{{}, config_.bounds, live_.bytes / std::max<std::uint64_t>(live_.rows, 1), false, disk_full_};
   shard.runs.reserve(units_.size() + 1);
+  const auto* packed = packed_tail();
   for (const auto& u : units_) {
+    if (&u == packed) break;
     auto& run = shard.runs.emplace_back();
     run.rows = u.rows;
     run.live = u.live();
     run.pinned = u.incomplete;
-    if (const auto* file = u.run->file()) {
+    if (!u.file.empty()) {
+      const auto* file = u.run->file();
       const bool other_graph = is_outdated(u);
       run.sealed = !is_spill(u.file);
       run.outdated = other_graph || has_outdated_terms(u) || !opens_as_wanted(*file) || lacks_trailer(u) ||
@@ -65,6 +68,10 @@ shard_outline shard_core::outline() const {
     }
   }
   shard.runs.push_back({false, active_unit_.rows, active_unit_.live()});
+  if (packed != nullptr) {
+    shard.runs.back().rows += packed->rows;
+    shard.runs.back().live += packed->live();
+  }
   shard.may_spill = shard.may_spill && !carried_ && spills_free_memory(config_);
   if (carried_) shard.bounds.step_rows = shard.bounds.segment_rows_max;  // a carried graph is of use only as a whole
   return shard;
@@ -76,13 +83,16 @@ std::optional<build_job> shard_core::next_build(write_pace pace) {
   const auto shard = outline();
   const auto plan = plan_job(shard, pace);
   if (!plan) return std::nullopt;
-  const auto [first, last] = plan->runs;
-  if (last > units_.size()) freeze();
+  auto [first, last] = plan->runs;
+  if (last == shard.runs.size()) {
+    freeze();
+    last = units_.size();
+  }
   std::vector<build_job::source> sources, lenders;
   for (std::size_t i = 0; i < last; ++i) {
-    const auto& run = shard.runs[i];
+    const auto& run = shard.runs[std::min(i, shard.runs.size() - 1)];
     if (i >= first)
-      sources.push_back({units_[i].run, run.rows, run.linked});
+      sources.push_back({units_[i].run, units_[i].rows, run.linked});
     else if (!plan->spills && run.linked && 2 * run.live < run.rows)
       lenders.push_back({units_[i].run, run.rows, true});
   }

@@ -12,7 +12,7 @@ file_figures shard_view::files(views shards) {
   for (const auto& view : shards)
     for (const auto& part : view->parts()) {
       ++all.runs;
-      const auto* file = part.rows->file();
+      const auto* file = part.rows->is_sealed() ? part.rows->file() : nullptr;
       // The codes of a paged file need not be the collection's. It counts as none of them, or as all while it is outdated.
       if (file && file->paged()) all.encodings |= part.outdated ? ~std::uint64_t{0} : 0;
       if (file && !file->paged()) all.encodings |= std::uint64_t{1} << static_cast<unsigned>(file->vectors_as());

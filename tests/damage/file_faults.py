@@ -16,6 +16,7 @@ FILES = {
     "keys": ["*/data.key"],
     "hints": [
         "*/*.copy",
+        "{tenant}/*/*/*.index",
         *(f"*/kv/{name}" for name in ("OPTIONS-*", "IDENTITY", "SYNCED")),
         *(f"_node/{name}" for name in ("format_version", "damage_reports", "known_peers.json", "hub_protocol")),
     ],

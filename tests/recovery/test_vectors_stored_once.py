@@ -1,6 +1,5 @@
 """A settled collection has its vectors on disk once, and loses none to merges, restarts or a damaged block."""
 
-import os
 import shutil
 
 import numpy as np
@@ -137,12 +136,3 @@ def test_named_vectors_and_multivectors(node):
     found = Qdrant(node.start().client()).ok("POST", "/collections/docs/points", wanted)
     shown = [{name: np.array(vector, "<f4") for name, vector in one["vector"].items()} for one in found]
     np.testing.assert_equal(shown, points[::10])
-
-
-def test_a_damaged_calibration_is_measured_again(node, rows):
-    (file,) = node.segment_files()
-    attribute = "user.waggle.calibration.0"
-    saved = os.getxattr(file, attribute)
-    os.setxattr(file, attribute, saved[:-1])
-    check(node.restart().client(), rows)
-    assert os.getxattr(file, attribute) == saved

@@ -9,11 +9,11 @@ t = executable('test_shard',
   custom_target(kwargs: core_unit, output: 'files.unity.cpp', input: [
     'test_history.cpp', 'test_recovery.cpp', 'test_segment_file.cpp', 'test_vector_formats.cpp', 'test_analysis_change.cpp']),
   custom_target(kwargs: core_unit, output: 'recall.unity.cpp', input: ['test_distributions.cpp', 'test_paging.cpp', 'test_listing.cpp', 'test_graph_checkpoint.cpp',
-    'test_saved_calibration.cpp', 'test_four_bit_scan.cpp']),
+    'test_four_bit_scan.cpp']),
   custom_target(kwargs: core_unit, output: 'reuse.unity.cpp', input: ['test_link_reuse.cpp', 'test_text_reuse.cpp']),
   custom_target(kwargs: core_unit, output: 'seal_policy.unity.cpp', input: ['test_seal_policy.cpp']),
   'test_indexed_reads.cpp', 'test_offload_formats.cpp', 'test_paged_builds.cpp', 'test_paged_reads.cpp',
-  'test_paged_segments.cpp',
+  'test_paged_segments.cpp', 'test_upkeep.cpp',
   dependencies: [offloaded_objects_dep, apply_dep, shard_dep, test_dep], include_directories: root_inc,
   cpp_args: '-DWAGGLE_GOLDEN="tests/golden"')
 test('shard', t, timeout: 900, workdir: meson.project_source_root())

@@ -28,7 +28,7 @@ saved_column::chunk_reader chunks_in(std::string path) {
     if (!file) return std::nullopt;
     auto bytes = file->read(wanted.offset, wanted.size);
     if (bytes && crc32c(*bytes) == wanted.checksum) return std::move(*bytes);
-    // The next load writes it again.
+    // So that it is written again.
     std::error_code ignored;
     std::filesystem::remove(path, ignored);
     return std::nullopt;

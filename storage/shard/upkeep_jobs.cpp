@@ -1,8 +1,10 @@
 // A shard's jobs that change no file of its manifest: warming, saving index files, and packing (ADR 0141).
 #include <algorithm>
+#include <filesystem>
 #include <utility>
 
 #include "storage/payload/saved_column.hpp"
+#include "storage/segment/index_file.hpp"
 #include "storage/shard/seal_policy.hpp"
 #include "storage/shard/shard_core.hpp"
 #include "storage/shard/space_indexes.hpp"
@@ -31,7 +33,11 @@ std::optional<build_job> shard_core::next_save_job() {
     if (file.paged() != nullptr || is_spill(u.file)) continue;
     const bool is_worth_it = file.graph() != nullptr || state_of_spaces(file, config_).any_graph ||
                              file.mapping().bytes().size() >= config_.bounds.cold_bytes_min;
-    if (!is_worth_it || file.saved_indexes() == signature_of(config_.indexes)) continue;
+    if (!is_worth_it) continue;
+    // A reader deletes an index file in which it finds damage.
+    if (std::error_code unknown; file.saved_indexes() == signature_of(config_.indexes) &&
+                                 std::filesystem::exists(index_file_of(file.mapping().path()), unknown))
+      continue;
     job_out_ = true;
     return build_job(job_kind::save, config_, {u.file, u.range}, {{u.run, u.rows}});
   }

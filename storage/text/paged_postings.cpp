@@ -27,7 +27,9 @@ void postings_view::write_notes(byte_writer& out) const {
 }
 
 void postings_view::read_notes(byte_reader& in) {
-  for (auto left = in.varint(); left > 0 && in.ok(); --left) {
+  const auto blocks = in.varint();
+  blocks_.reserve(std::min<std::uint64_t>(blocks, in.left()));
+  for (auto left = blocks; left > 0 && in.ok(); --left) {
     auto& block = blocks_.emplace_back();
     block.offset = in.varint();
     block.last_row = in.fixed<std::uint32_t>();

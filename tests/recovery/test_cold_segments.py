@@ -41,7 +41,8 @@ def check(client, deleted=()):
 
 @pytest.mark.parametrize("encrypted", [False, True])
 def test_a_load_opens_a_file_cold_and_then_reads_it_whole(make_node, tmp_path, encrypted):
-    node = make_node(new_master_key(tmp_path / "master.key") if encrypted else {}).start()
+    settings = new_master_key(tmp_path / "master.key") | {"hub.tenant_isolation": "storage"}
+    node = make_node(settings if encrypted else {}).start()
     fill(node)
     (index,) = index_files(node)
     assert (b"nectar" in index.read_bytes()) != encrypted
@@ -68,8 +69,6 @@ def test_an_index_file_is_replaced_if_it_is_damaged_and_goes_with_its_segment(no
         client = node.start().client()
         check(client)
         client.seal("docs")
-        if not index.exists():  # a damaged chunk is noticed after the load
-            node.restart().client().seal("docs")
         assert index.read_bytes() == saved
     deleted = list(range(0, ROWS, 6))
     node.client().ok("POST", "/batch_delete", {"collection": "docs", "ids": [str(n) for n in deleted]})

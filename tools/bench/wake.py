@@ -25,10 +25,13 @@ ROWS = variables.whole_number("BENCH_ROWS", 300_000)
 DIMENSION = variables.whole_number("BENCH_DIMENSION", 384)
 COLLECTIONS = variables.whole_number("BENCH_COLLECTIONS", 300)
 BATCH, ROUNDS, SMALL_ROWS, SENTENCES = 500, 5, 100, 10
-TENANT = "00000000-0000-0000-0000-000000000000"
 MODES = {
     "plain": [],
-    "encrypted": ["tenancy.encryption.enabled=true", "tenancy.encryption.key_command=printf %064d 7"],
+    "encrypted": [
+        "hub.tenant_isolation=storage",
+        "tenancy.encryption.enabled=true",
+        "tenancy.encryption.key_command=printf %064d 7",
+    ],
 }
 WORDS = ("water", "small", "person", "music", "plant")
 DEFINITIONS = [line.strip() for line in glosses()]
@@ -73,7 +76,7 @@ def fill(node: Any, vectors: Any) -> None:
 
 def first_request(node: Any, path: str, body: Any) -> tuple[Any, float, float]:
     """The answer, the milliseconds until it came, and the seconds until the node had nothing left to do."""
-    while b'"hibernated"' not in node.call("POST", f"/hub/tenant/{TENANT}/hibernate", raw=True):
+    while b'waggle_memory_used_bytes{use="indexes"} 0\n' not in node.call("GET", "/metrics", raw=True):
         time.sleep(0.2)
     time.sleep(0.5)
     began = time.perf_counter()
@@ -84,6 +87,8 @@ def first_request(node: Any, path: str, body: Any) -> tuple[Any, float, float]:
 
 
 def measure_wakes(node: Any, vectors: Any) -> dict[str, float]:
+    node.command += ["--set", "tenancy.idle_hibernate_seconds=1"]
+    node.restart()
     searches, counts, hits = [], [], 0
     for query, word in zip(vectors_of(ROUNDS, 2), WORDS, strict=True):
         searches.append(first_request(node, "/collections/c/search", {"vector": packed(query), "limit": 10}))

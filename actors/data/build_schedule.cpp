@@ -21,6 +21,13 @@ bool is_nearly_full(const std::filesystem::path& directory) {
 
 }  // namespace
 
+void build_schedule::note_write(std::size_t changes) {
+  constexpr std::int64_t quiet_us = 5'000'000;
+  const auto now_us = node_.time.steady_us();
+  meter_.note_write(changes, now_us);
+  if (changes != 0) quiet_from_us_ = now_us + quiet_us;
+}
+
 write_pace build_schedule::pace(const view_cell& cell) const {
   const bool searched = std::abs(node_.time.unix_ms() - cell.searched_ms) <= pace_meter::pause_us / 1000;
   const auto measured = meter_.at(node_.time.steady_us(), searched);
@@ -52,15 +59,13 @@ std::optional<build_job> build_schedule::next_job(shard_core& core, const view_c
 }
 
 std::optional<build_job> build_schedule::next_upkeep(shard_core& core, bool hibernates) {
-  constexpr std::int64_t quiet_us = 5'000'000;
   if (auto job = core.next_save_job()) {
     if (!is_nearly_full(node_.data_dir)) return job;
     core.give_up();
   }
   if (hibernates || !core.is_worth_packing()) return std::nullopt;
-  const auto quiet_from_us = meter_.written_us() + quiet_us;
-  if (node_.time.steady_us() >= quiet_from_us) return core.next_pack_job();
-  due_us_ = std::min(due_us_.value_or(quiet_from_us), quiet_from_us);
+  if (node_.time.steady_us() >= quiet_from_us_) return core.next_pack_job();
+  due_us_ = std::min(due_us_.value_or(quiet_from_us_), quiet_from_us_);
   return std::nullopt;
 }
 

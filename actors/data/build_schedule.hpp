@@ -17,7 +17,8 @@ class build_schedule {
  public:
   explicit build_schedule(const node_services& node) : node_(node) {}
 
-  void note_write(std::size_t changes) { meter_.note_write(changes, node_.time.steady_us()); }
+  /// A load counts as a write of none.
+  void note_write(std::size_t changes);
   /// Nothing is deferred until the shard has run out of jobs.
   void force() { forced_ = true; }
   /// The core's next job at the present pace, or as if the shard were idle.
@@ -34,6 +35,7 @@ class build_schedule {
 
   const node_services& node_;
   pace_meter meter_;
+  std::int64_t quiet_from_us_ = 0;
   bool forced_ = false;
   bool defers_ = false;
   std::optional<std::int64_t> due_us_;

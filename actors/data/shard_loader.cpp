@@ -74,7 +74,7 @@ result<std::vector<row>> read_all_rows(const kv_store& kv, const tenant_keyspace
         rows.push_back({record->seq, std::move(record->data)});
         return true;
       },
-      snapshot);
+      snapshot, false);  // the store's cache would hold them a second time
   if (!scanned) return scanned.error();
   if (!bad) return bad.error();
   if (rows.size() != count) {

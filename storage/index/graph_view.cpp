@@ -51,8 +51,8 @@ bool offsets_ok(const graph_view& v) {
 /// A neighbour at level l must itself have a list at level l: the walk goes there next.
 bool upper_ok(const graph_view& v) {
   for (std::uint32_t r = 0; r < v.count; ++r) {
+    if (r % 1024 == 0) end_slice_if_over();
     for (std::uint32_t level = 1; level <= v.level_of(r); ++level) {
-      end_slice_if_over();
       const std::span list(v.upper_list(r, level), v.m);
       if (!list_ok(list, v.count)) return false;
       for (const std::uint32_t n : list)

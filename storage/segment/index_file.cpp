@@ -87,6 +87,17 @@ void write_saved_container(byte_writer& out, const segment& of, std::span<const 
   out.raw(columns);
 }
 
+/// The notes of blocks let a search skip parts of a list. A cold one reads whole lists anyway, and they are large.
+std::string notes_without_blocks(const postings_view& text) {
+  std::string all, notes;
+  byte_writer whole(all), out(notes);
+  text.write_notes(whole);
+  out.varint(byte_reader(all).varint());
+  out.varint(0);
+  out.varint(0);
+  return notes;
+}
+
 /// Last, because it also shows that all the rest was derived from sound bytes.
 result<std::vector<std::uint32_t>> checksums_for_index(const segment& of, const std::atomic<bool>& cancel) {
   const auto& mapping = of.mapping();
@@ -130,13 +141,12 @@ result<void> write_index_file(const segment& of, std::span<const declared_index>
                               const std::atomic<bool>& cancel) {
   const auto path = index_file_of(of.mapping().path());
   durable_file file(path);
-  std::string directory(index_magic), notes;
-  byte_writer out(directory), notes_out(notes);
+  std::string directory(index_magic);
+  byte_writer out(directory);
   out.fixed(index_version);
   out.fixed(of.identity());
   out.text(signature_of(indexes));
-  if (of.text() != nullptr) of.text()->write_notes(notes_out);
-  out.text(notes);
+  out.text(of.text() != nullptr ? notes_without_blocks(*of.text()) : "");
   write_saved_container(out, of, indexes, file);
   for (const auto& space : of.spaces()) write_saved_container(out, *space, indexes, file);
   const auto checksums = checksums_for_index(of, cancel);

@@ -28,7 +28,6 @@ class pace_meter {
   write_pace at(std::int64_t now_us, bool searched) const;
   /// When `at` returns `trickle` or `idle`, if nothing more is written.
   std::int64_t trickle_from_us() const { return bulk_until_us_; }
-  std::int64_t written_us() const { return written_us_; }
   std::int64_t idle_from_us() const { return written_us_ + idle_us; }
 
  private:

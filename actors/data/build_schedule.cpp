@@ -22,10 +22,13 @@ bool is_nearly_full(const std::filesystem::path& directory) {
 }  // namespace
 
 void build_schedule::note_write(std::size_t changes) {
-  constexpr std::int64_t quiet_us = 5'000'000;
+  constexpr std::int64_t quiet_us = 5'000'000, first_answer_us = 100'000;
   const auto now_us = node_.time.steady_us();
   meter_.note_write(changes, now_us);
-  if (changes != 0) quiet_from_us_ = now_us + quiet_us;
+  if (changes != 0)
+    quiet_from_us_ = now_us + quiet_us;
+  else
+    warm_from_us_ = now_us + first_answer_us;
 }
 
 write_pace build_schedule::pace(const view_cell& cell) const {
@@ -40,6 +43,14 @@ std::optional<build_job> build_schedule::next_job(shard_core& core, const view_c
                                                   bool hibernates) {
   defers_ = false;
   due_us_.reset();
+  // Warming takes several cores, which the request that has caused the load needs first.
+  const auto is_cold = [](const auto& file) { return file.second->is_cold(); };
+  if (!forced_ && !hibernates && node_.time.steady_us() < warm_from_us_ &&
+      std::ranges::any_of(core.open_files(), is_cold)) {
+    defers_ = true;
+    due_us_ = warm_from_us_;
+    return std::nullopt;
+  }
   if (auto job = core.next_warm_job()) return job;
   if (forced_) {
     const auto at_once = is_nearly_full(node_.data_dir) ? write_pace::low_disk : write_pace::forced;

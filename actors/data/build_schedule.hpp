@@ -35,7 +35,7 @@ class build_schedule {
 
   const node_services& node_;
   pace_meter meter_;
-  std::int64_t quiet_from_us_ = 0;
+  std::int64_t quiet_from_us_ = 0, warm_from_us_ = 0;
   bool forced_ = false;
   bool defers_ = false;
   std::optional<std::int64_t> due_us_;

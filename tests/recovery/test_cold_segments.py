@@ -39,7 +39,7 @@ def check(client, deleted=()):
     assert recall(client, "docs", POINTS, QUERIES, ~np.isin(np.arange(ROWS), deleted)) >= 0.95
 
 
-@pytest.mark.parametrize("encrypted", [False, True])
+@pytest.mark.parametrize("encrypted", [False, pytest.param(True, marks=pytest.mark.full)])
 def test_a_load_opens_a_file_cold_and_then_reads_it_whole(make_node, tmp_path, encrypted):
     settings = new_master_key(tmp_path / "master.key") | {"hub.tenant_isolation": "storage"}
     node = make_node(settings if encrypted else {}).start()
@@ -59,6 +59,7 @@ def test_a_load_opens_a_file_cold_and_then_reads_it_whole(make_node, tmp_path, e
     assert index.stat().st_mtime_ns == written
 
 
+@pytest.mark.full
 def test_an_index_file_is_replaced_if_it_is_damaged_and_goes_with_its_segment(node):
     fill(node)
     (index,) = index_files(node)

@@ -221,7 +221,7 @@ class Node:
     def segment_files(self):
         """Sealed segment files of the implicit tenant, in a fixed order."""
         base = self.data_dir / TENANT
-        return sorted(path for path in base.rglob("*") if path.is_file() and not path.name.endswith(".tmp"))
+        return sorted(path for path in base.rglob("*") if path.is_file() and not path.name.endswith((".tmp", ".index")))
 
 
 class FileNode(Node):

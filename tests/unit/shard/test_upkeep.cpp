@@ -12,11 +12,11 @@
 namespace waggle::test {
 namespace {
 
-const std::vector<declared_index> declared{{"n"}, {"even"}, {"content", &word_tokens}};
+std::vector<declared_index> declared() { return {{"n"}, {"even"}, {"content", &word_tokens}}; }
 
 /// A shard, and the naive model of its rows. Each text has words of its own, so that word lists are large.
 struct kept_shard {
-  explicit kept_shard(const disk_world& world) : core(config_in(world)) { core.set_indexes(declared); }
+  explicit kept_shard(const disk_world& world) : core(config_in(world)) { core.set_indexes(declared()); }
 
   static shard_config config_in(const disk_world& world) {
     shard_config config{key_of(1), metric::euclidean, 16, hnsw_params{8, 40, 40}, encoding::none, world.directory};
@@ -126,14 +126,14 @@ TEST_CASE("saved payload indexes need no payload, and one that is declared later
   shard.core.set_indexes({{"n"}});
   shard.add(3000);
   shard.seal_and_save();
-  shard.core.set_indexes(declared);
+  shard.core.set_indexes(declared());
   shard.seal_and_save();
   const auto cold = shard.open_cold(world).value();
   const auto lookups = world.cache->hits + world.cache->misses;
   const auto words = filter_of(R"({"must":[{"key":"content","match":{"text":"wax"}}]})");
   CHECK(cold->values().select(words)->count == shard.expected.count(words));
   CHECK(cold->values().built_columns(payload_path::parse("content", "key").value()) == nullptr);
-  REQUIRE(cold->values().declare(declared, not_cancelled));
+  REQUIRE(cold->values().declare(declared(), not_cancelled));
   CHECK(world.cache->hits + world.cache->misses == lookups);
 }
 
@@ -202,13 +202,13 @@ TEST_CASE("the golden index file opens its segment cold") {
   write_file(world.path, read_file(std::string(WAGGLE_GOLDEN) + "/segment_v3_payload_indexes.bin"));
   const auto mapped = open_segment(world.path, key_of(1), metric::euclidean, 16).value();
   if (std::getenv("WAGGLE_GOLDEN_WRITE") != nullptr) {
-    REQUIRE(write_index_file(*mapped, declared, not_cancelled).has_value());
+    REQUIRE(write_index_file(*mapped, declared(), not_cancelled).has_value());
     write_file(golden, read_file(index_file_of(world.path)));
   }
   write_file(index_file_of(world.path), read_file(golden));
   const auto file = open_cold_segment_file(world.path, world.cache).value();
   const auto cold = open_segment(file, key_of(1), metric::euclidean, 16, encoding::none, {}).value();
-  CHECK(cold->saved_indexes() == signature_of(declared));
+  CHECK(cold->saved_indexes() == signature_of(declared()));
   const auto words = filter_of(R"({"must":[{"key":"content","match":{"text":"bee"}}]})");
   CHECK(cold->values().select(words)->count == mapped->values().select(words)->count);
   CHECK(cold->row(40).payload == mapped->row(40).payload);

@@ -58,9 +58,8 @@ void shard_builder::show_due(view_cell& cell, bool due) const {
 }
 
 // Not in the build pool, where it could wait for minutes behind other tenants' builds.
-bool shard_builder::start_upkeep(std::uint64_t bytes, const shard_actor& shard) {
-  const auto charge = std::make_shared<memory_charge>(*node_.memory, memory_use::loads, bytes);
-  auto run = [&node = node_, ordered = order_, shard, charge] {
+bool shard_builder::start_upkeep(const shard_actor& shard) {
+  auto run = [&node = node_, ordered = order_, shard] {
     auto job = ordered->claim();
     if (!job) return;
     std::atomic<bool> cancelled{false};
@@ -81,7 +80,7 @@ void shard_builder::start(const shard_core& core, build_job next, const std::sha
       next.kind() == job_kind::warm || next.kind() == job_kind::save || next.kind() == job_kind::pack;
   order_ = std::make_shared<order>();
   order_->job = std::make_unique<build_job>(std::move(next));
-  if (is_upkeep && start_upkeep(bytes, shard)) return;
+  if (is_upkeep && start_upkeep(shard)) return;
   auto build = [&node = node_, key = key_, ordered = order_, shard,
                 weak = std::weak_ptr<view_cell>(cell)](const std::atomic<bool>& cancelled) {
     auto job = ordered->claim();

@@ -41,7 +41,7 @@ class shard_builder {
  private:
   struct order;
   /// False if the pool refuses.
-  bool start_upkeep(std::uint64_t bytes, const shard_actor& shard);
+  bool start_upkeep(const shard_actor& shard);
   std::uint64_t working_bytes(const shard_core& core, const build_job& job) const;
 
   node_services& node_;

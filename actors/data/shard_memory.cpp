@@ -38,6 +38,16 @@ std::uint64_t code_bytes_per_row(encoding vectors_as, std::uint64_t dimension) {
   return bookkeeping + (has_four_bits ? dimension / 2 : 0) + (compact ? dimension / 4 : dimension + dimension / 8);
 }
 
+/// A cold segment is charged what it will take when it is warm, or the budget would admit loads that have no room.
+std::uint64_t bytes_of_warming(const segment& file) {
+  const auto codes = [](const segment& part) {
+    return part.rows() * code_bytes_per_row(part.vectors_as(), part.vectors().dimension);
+  };
+  auto bytes = codes(file) + (file.mapping().shows_file() ? 0 : file.mapping().bytes().size());
+  for (const auto& space : file.spaces()) bytes += codes(*space);
+  return bytes;
+}
+
 }  // namespace
 
 bool shard_memory::measure(memory_budget& budget, const view_cell& cell) {
@@ -66,7 +76,8 @@ void shard_memory::measure_indexes(const view_cell& cell) {
   const auto view = view_to_measure(cell);
   std::uint64_t bytes = 0;
   for (const auto& part : view->parts())
-    if (const auto* file = part.rows->file()) bytes += part.rows->bytes().total() - file->evictable_bytes();
+    if (const auto* file = part.rows->file())
+      bytes += part.rows->bytes().total() - file->evictable_bytes() + (file->is_cold() ? bytes_of_warming(*file) : 0);
   for (const auto& part : view->parts()) bytes += part.rows->shared_index_bytes();
   indexes_.resize(bytes);
 }

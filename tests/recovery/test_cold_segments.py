@@ -50,6 +50,10 @@ def test_a_load_opens_a_file_cold_and_then_reads_it_whole(make_node, tmp_path, e
     node.client().ok("POST", "/batch_delete", {"collection": "docs", "ids": ["0", "1", "2"]})
     node.kill9()
     client = node.start().client()
+    client.ok("POST", "/collections/docs/search", {"vector": packed(QUERIES[0]), "limit": 1})
+    cached = metric(client, "waggle_block_cache_bytes")
+    charged = metric(client, 'waggle_memory_used_bytes{use="indexes"}') - cached
+    assert charged >= (POINTS.nbytes if encrypted else ROWS * DIMENSION), "the room for warming is taken at once"
     check(client, [0, 1, 2])
     assert metric(client, READ) > 0
     until(lambda: metric(client, PAGED) == 0, "the file is read whole")

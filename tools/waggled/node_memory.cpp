@@ -38,7 +38,7 @@ result<void> node::start_reclaimer() {
   actions.sampled({"delay"}, [this] { return static_cast<double>(memory_->delayed_writes); });
   actions.sampled({"refuse"}, [this] { return static_cast<double>(memory_->refusals); });
   const auto blocks = services_->blocks;
-  metrics_.family(metric_kind::gauge, "waggle_paged_segments", "Open segments of collections that are on disk")
+  metrics_.family(metric_kind::gauge, "waggle_paged_segments", "Open segments of collections on disk or loading")
       .sampled({}, [blocks] { return static_cast<double>(blocks->open_files); });
   metrics_.family(metric_kind::gauge, "waggle_block_cache_bytes", "Memory used by cached blocks of paged segments")
       .sampled({}, [blocks] { return static_cast<double>(blocks->bytes()); });

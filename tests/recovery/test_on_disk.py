@@ -1,9 +1,5 @@
 """Collections whose vectors and payloads stay on disk answer like those in memory, and may exceed the memory budget."""
 
-import contextlib
-import threading
-from concurrent.futures import ThreadPoolExecutor
-
 import numpy as np
 import pytest
 
@@ -255,28 +251,18 @@ def test_the_node_moves_a_collection_to_disk_instead_of_refusing_it(make_node, t
 
 @pytest.mark.full
 def test_of_collections_that_grow_side_by_side_one_moves_to_disk(make_node):
-    """Each alone takes less than half of the budget. All stay in use: one that is idle for a second may be unloaded."""
+    """Each alone takes less than half of the budget."""
     node = make_node({"tenancy.memory_budget_mb": 32}).start()
     client = node.client()
     vectors, names, step = embeddings(6000, 1536), ("a", "b", "c", "d"), 100
     for name in names:
         client.ok("POST", "/collections", {"name": name, "dimension": 1536, "hnsw": GRAPH})
-    done = threading.Event()
-
-    def keep_in_use(name):
-        own = node.client()
-        while not done.wait(0.1):
-            own.post(f"/collections/{name}/search", {"vector": packed(vectors[0]), "limit": 1})
-
-    with ThreadPoolExecutor(len(names)) as pool, contextlib.ExitStack() as stack:
-        stack.callback(done.set)
+    for first in range(0, len(vectors), step):
         for name in names:
-            pool.submit(keep_in_use, name)
-        for first in range(0, len(vectors), step):
-            for name in names:
-                upsert(client, name, vectors[first : first + step], first)
-            if "move to disk" in node.log_tail():
-                break
+            upsert(client, name, vectors[first : first + step], first)
+            client.post(f"/collections/{name}/search", {"vector": packed(vectors[0])})
+        if "move to disk" in node.log_tail():
+            break
     assert node.logged("move to disk")
     until(lambda: client.post("/collections/a/search", {"vector": packed(vectors[0])}).status == 200, "a search")
     assert recall(client, "a", vectors[: first + step], vectors[:3]) >= 0.9

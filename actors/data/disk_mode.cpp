@@ -1,5 +1,6 @@
 #include "actors/data/disk_mode.hpp"
 
+#include <algorithm>
 #include <filesystem>
 #include <utility>
 
@@ -47,6 +48,14 @@ std::uint64_t unpaged_file_bytes(const std::filesystem::path& directory) {
     if (const auto size = file->file_size(missing); !missing) total += size;
   }
   return total;
+}
+
+/// The rows of plain or paged files take no heap.
+std::uint64_t estimate_plain_load(const node_services& node, const collection_record& of,
+                                  const collection_config& config, const shard_counters& held) {
+  const auto unsealed = held.bytes / std::max<std::uint64_t>(held.points, 1) * unsealed_points(node, of, held.points);
+  return std::min(estimate_load_bytes(config, held.points, held.bytes, false),
+                  estimate_code_bytes(config, held.points) + unsealed);
 }
 
 }  // namespace
@@ -110,8 +119,9 @@ std::uint64_t estimate_load(const node_services& node, const collection_record& 
   const bool encrypted = guard_of(node.data_dir).has_value();
   const bool chosen = outgrows_memory(of, held.points, held.bytes, encrypted, *node.memory);
   if (!node.blocks || !(chosen || of.schema()->on_disk()))
-    return estimate_load_bytes(of.config, held.points, held.bytes, encrypted);
-  const auto bytes = estimate_load_bytes(config_on_disk(of.config, chosen), held.points, held.bytes, false);
+    return encrypted ? estimate_load_bytes(of.config, held.points, held.bytes, true)
+                     : estimate_plain_load(node, of, of.config, held);
+  const auto bytes = estimate_plain_load(node, of, config_on_disk(of.config, chosen), held);
   if (!encrypted) return bytes;
   return bytes + unpaged_file_bytes(node.data_dir / to_string(of.owner) / to_string(of.id));
 }

@@ -412,6 +412,21 @@ result<std::uint64_t> rows_awaiting_build(const node_services& node, const colle
   return std::min(waiting, counters.points);
 }
 
+std::uint64_t unsealed_points(const node_services& node, const collection_record& of, std::uint64_t points) {
+  const auto keys = tenant_keyspace::of_verified_owner(of.owner);
+  for (std::uint32_t shard = 0; shard < of.config.shard_count; ++shard) {
+    const shard_key key{of.owner, of.id, shard_id(shard)};
+    const auto stored = read_stored_shard(node.kv, keys, key, nullptr);
+    if (!stored || stored->segments.empty()) continue;
+    auto seqs = stored->counters.last_seq.value;
+    for (const auto& ref : stored->segments)
+      if (std::error_code unknown; std::filesystem::exists(shard_directory(node, key) / ref.file, unknown))
+        seqs -= std::min(seqs, ref.range.last.value - ref.range.first.value + 1);
+    points -= std::min(points, stored->counters.points - std::min(stored->counters.points, seqs));
+  }
+  return points;
+}
+
 result<void> make_shard_directory(const kv_store& kv, const shard_key& key, const std::filesystem::path& directory) {
   std::error_code failed;
   const bool is_new = std::filesystem::create_directories(directory, failed);

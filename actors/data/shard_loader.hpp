@@ -41,6 +41,9 @@ void delete_unlisted(const std::string& directory, const shard_manifest& manifes
 /// About how many rows the shard would begin to index if it were loaded now; at most its points. Opens no segment file.
 result<std::uint64_t> rows_awaiting_build(const node_services& node, const collection_record& of, shard_id shard, const shard_counters& counters);
 
+/// At least as many of the collection's `points` as are in no segment file here. Opens none.
+std::uint64_t unsealed_points(const node_services& node, const collection_record& of, std::uint64_t points);
+
 /// Before a build: a shard without files has no directory, so waking it reads none from the disk.
 /// SHUTTING_DOWN: the collection is gone, and nothing was made.
 result<void> make_shard_directory(const kv_store& kv, const shard_key& key, const std::filesystem::path& directory);

@@ -91,7 +91,7 @@ void memory_reclaimer::note_use(std::int64_t now_ms) {
 }
 
 void memory_reclaimer::reclaim(memory_demand demand, std::int64_t now_ms) {
-  constexpr std::int64_t ask_again_ms = 2000;
+  constexpr std::int64_t ask_again_ms = 2000, return_ms = 10'000;
   std::map<std::pair<tenant_id, collection_id>, std::vector<std::shared_ptr<const view_cell>>> collections;
   std::set<std::pair<tenant_id, collection_id>> followers;
   for (const auto& [key, weak] : node_.loaded->list()) {
@@ -100,6 +100,9 @@ void memory_reclaimer::reclaim(memory_demand demand, std::int64_t now_ms) {
     collections[std::make_pair(key.owner, key.collection)].push_back(std::move(cell));
     if (node_.segments->follows(key)) followers.emplace(key.owner, key.collection);
   }
+
+  std::erase_if(unloaded_ms_,
+                [&](const auto& one) { return now_ms - one.second > return_ms && !collections.contains(one.first); });
 
   std::vector<reclaim_candidate> loaded;
   loaded.reserve(collections.size());
@@ -124,6 +127,11 @@ void memory_reclaimer::reclaim(memory_demand demand, std::int64_t now_ms) {
       one.idle_ms = std::min(one.idle_ms, now_ms - cell->memory.used_ms);
       one.loaded_for_ms = std::min(one.loaded_for_ms, now_ms - cell->memory.loaded_ms);
     }
+    // One that was needed again right after its unload would otherwise be unloaded in each of its pauses.
+    const auto unloaded = unloaded_ms_.find(name);
+    const auto away_ms = unloaded != unloaded_ms_.end() ? now_ms - one.loaded_for_ms - unloaded->second : -1;
+    if (away_ms >= 0 && away_ms < return_ms && one.idle_ms < return_ms && demand.load == 0 && demand.request == 0)
+      one.idle_ms = 0;
     loaded.push_back(one);
   }
 
@@ -151,6 +159,7 @@ void memory_reclaimer::reclaim(memory_demand demand, std::int64_t now_ms) {
         if (graph->owner() == one.owner && graph->unload()) ++budget_.unloads;
       continue;
     }
+    unloaded_ms_[{one.owner, one.id}] = now_ms;
     for (const auto& cell : collections[std::make_pair(one.owner, one.id)]) cell->memory.unload_asked_ms = now_ms;
     caf::anon_send(directory_, reclaim_memory{one.owner, one.id, reclaim_memory::action::unload});
   }

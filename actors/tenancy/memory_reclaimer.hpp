@@ -1,8 +1,10 @@
 #pragma once
 // Samples the memory that no owner charges, and has collections sealed and unloaded under pressure (ADR 0066). It has a
 // thread of its own, because pressure comes when the pools are busiest. Owned by the node, and ends before the runtime.
+#include <map>
 #include <stop_token>
 #include <thread>
+#include <utility>
 
 #include "actors/data/reclaim_plan.hpp"
 #include "actors/protocol/groups.hpp"
@@ -27,6 +29,7 @@ class memory_reclaimer {
   const group_set& groups_;
   const tenant_directory_actor directory_;
   memory_charge store_, raft_log_, other_;
+  std::map<std::pair<tenant_id, collection_id>, std::int64_t> unloaded_ms_;  ///< when it last asked for that
   std::jthread thread_;  ///< last, so that it starts after the rest and is joined first
 };
 

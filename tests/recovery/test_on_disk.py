@@ -1,5 +1,7 @@
 """Collections whose vectors and payloads stay on disk answer like those in memory, and may exceed the memory budget."""
 
+import time
+
 import numpy as np
 import pytest
 
@@ -250,7 +252,8 @@ def test_the_node_moves_a_collection_to_disk_instead_of_refusing_it(make_node, t
 
 
 @pytest.mark.full
-def test_of_collections_that_grow_side_by_side_one_moves_to_disk(make_node):
+@pytest.mark.parametrize("pause", [0, 0.4], ids=["busy", "each idle for over a second"])
+def test_of_collections_that_grow_side_by_side_one_moves_to_disk(make_node, pause):
     """Each alone takes less than half of the budget."""
     node = make_node({"tenancy.memory_budget_mb": 32}).start()
     client = node.client()
@@ -261,6 +264,7 @@ def test_of_collections_that_grow_side_by_side_one_moves_to_disk(make_node):
         for name in names:
             upsert(client, name, vectors[first : first + step], first)
             client.post(f"/collections/{name}/search", {"vector": packed(vectors[0])})
+            time.sleep(pause)
         if "move to disk" in node.log_tail():
             break
     assert node.logged("move to disk")

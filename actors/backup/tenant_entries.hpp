@@ -26,6 +26,7 @@ class tenant_entries {
   reply<void> hold(tenant_id owner, std::uint64_t backup_bytes);
   reply<collection_record> build_aside(tenant_id owner, collection_config config);
   reply<void> fill(const collection_record& aside, std::vector<point> points);
+  reply<void> carry(const collection_record& aside, native::graph_piece piece);
   /// Reads one collection to its end, also when it can't be written. `aside`: null when it is left out. `watch` hears of each point.
   reply<void> pour(archive_reader& reader, const collection_record* aside, work_watch watch);
   /// What a collection has beside its configuration.
@@ -49,8 +50,6 @@ class tenant_entries {
   reply<write_outcome> enter_one(tenant_id owner, collection_id collection, operation what, bool grows);
 
  private:
-  reply<void> carry(const collection_record& aside, native::graph_piece piece);
-
   node_services& node_;
   ledger& book_;
   limits_source* const limits_ = nullptr;

@@ -175,7 +175,7 @@ class database {
   // snapshot_steps.cpp
   /// For a command that creates or restores a snapshot.
   reply<write_outcome> submit_snapshot(call_context& scope, std::string name, std::shared_ptr<write_command> command);
-  /// Repeats a command while another's task refuses it. After the commit of a write by filter, drives its steps.
+  /// Repeats a command while another's task refuses it. Drives the steps of a fork, or of a committed write by filter.
   reply<write_outcome> submit_when_free(call_context& scope, std::string name, std::shared_ptr<write_command> command);
   /// Proposes steps until the collection's task has ended, or only `spare_ms` of the call are left.
   reply<void> finish_snapshot_task(call_context& scope, const std::string& name, int spare_ms);

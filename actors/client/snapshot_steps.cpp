@@ -47,14 +47,15 @@ database::reply<void> database::finish_snapshot_task(call_context& scope, const 
     }
     step = done->items.front().seq.value;
   }
-  co_return failure(
-      ec::deadline_exceeded,
-      "A snapshot, restore or write by filter of the collection is still running; it continues in the background");
+  co_return failure(ec::deadline_exceeded,
+                    "A snapshot, fork, restore or write by filter of the collection is still running; it continues in "
+                    "the background");
 }
 
 database::reply<write_outcome> database::submit_when_free(call_context& scope, std::string name,
                                                           std::shared_ptr<write_command> command) {
   const auto* staged = std::get_if<filter_write_op>(&command->ops.back());
+  const auto* fork = std::get_if<fork_collection_op>(&command->ops.back());
   while (true) {
     auto attempt = std::make_shared<write_command>(*command);
     auto done = co_await send_write(scope, name, std::move(attempt));
@@ -63,6 +64,12 @@ database::reply<write_outcome> database::submit_when_free(call_context& scope, s
     if (staged && (busy || (done->code == ec::ok && staged->what == filter_write_op::action::commit))) {
       const auto finished = co_await finish_snapshot_task(scope, name, 0);
       if (!finished) co_return finished.error();
+    }
+    if (fork && done->code == ec::ok) {
+      const auto finished = co_await finish_snapshot_task(scope, fork->new_name, 0);
+      // The fork of an earlier attempt may have been renamed or deleted since.
+      if (!finished && (!done->repeated || finished.error().code != ec::collection_not_found))
+        co_return finished.error();
     }
     if (!busy || scope.deadline_ms() <= 2 * busy_collection_pause.count()) co_return done;
     co_await sleep_for(busy_collection_pause);

@@ -42,7 +42,7 @@ class collection_state final : public collection_actor::base, public tenanted {
         [this](const open_reader& m) { return open(m); },
         [this](const write_points& m) {
           auto promise = make_response_promise<write_reply>();
-          if (!restoring_ && record_->is_indexed() && std::ranges::none_of(m.command->ops, holds_one_of<snapshot_task_op, delete_snapshot_op, filter_write_op>)) shards_.preload(m.who);
+          if (!restoring_ && record_->is_indexed() && std::ranges::none_of(m.command->ops, holds_one_of<snapshot_task_op, delete_snapshot_op, filter_write_op, fork_collection_op>)) shards_.preload(m.who);
           proposer_.count_replaced_chunks(m.who, m.command, [this, command = m.command, promise] { write_within_budget(command, promise); });
           return promise;
         },
@@ -125,11 +125,11 @@ class collection_state final : public collection_actor::base, public tenanted {
     return writing_ == 0;
   }
 
-  /// A large snapshot is acknowledged before apply reads its points. In a cluster, another replica has the vectors.
+  /// A fork or a large snapshot is acknowledged before apply reads its points. In a cluster, another replica has the vectors.
   bool may_need_lost_vectors(const write_command& command) const {
     const auto reads_vectors = [](const operation& op) {
       const auto* task = std::get_if<snapshot_task_op>(&op);
-      return task && task->what == snapshot_task_op::action::create;
+      return (task && task->what == snapshot_task_op::action::create) || holds_one_of<fork_collection_op>(op);
     };
     return !node_.peers && std::ranges::any_of(command.ops, reads_vectors) && value_sharing::has_lost_vectors(node_.kv, record_->owner, record_->id);
   }
@@ -139,7 +139,7 @@ class collection_state final : public collection_actor::base, public tenanted {
     // Whatever needs the lock takes its turn among the staged writes.
     const auto needs_lock = [](const operation& op) {
       const auto* task = std::get_if<snapshot_task_op>(&op);
-      return is_about_points(op) || holds_one_of<replace_collection_op>(op) || (task && task->what < snapshot_task_op::action::step);
+      return is_about_points(op) || holds_one_of<replace_collection_op, fork_collection_op>(op) || (task && task->what < snapshot_task_op::action::step);
     };
     const bool queues = (proposer_.is_staging() || (locked_ && record_->has_staged_write())) && std::ranges::any_of(command->ops, needs_lock);
     const bool onloads = record_->offloaded() && !command->replay_only && !std::ranges::all_of(command->ops, needs_only_catalog);

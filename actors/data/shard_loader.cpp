@@ -7,7 +7,6 @@
 #include "actors/data/live_rows.hpp"
 #include "actors/data/segment_vectors.hpp"
 #include "actors/runtime/spare_memory.hpp"
-#include "base/codec.hpp"
 #include "base/log.hpp"
 #include "storage/apply/records.hpp"
 #include "storage/apply/snapshot_task.hpp"
@@ -19,42 +18,13 @@
 #include "storage/segment/graph_checkpoint.hpp"
 #include "storage/segment/index_file.hpp"
 #include "storage/segment/segment_file.hpp"
+#include "storage/shard/manifest_codec.hpp"
 #include "storage/shard/spill.hpp"
 #include "storage/shard/view_damage.hpp"
 
 namespace waggle {
 namespace {
 constexpr auto points = kv_family::points;
-constexpr std::uint8_t manifest_version = 1;
-
-std::string encode_manifest(const shard_manifest& manifest) {
-  std::string out;
-  byte_writer w(out);
-  w.fixed(manifest_version);
-  w.varint(manifest.segments.size());
-  for (const auto& ref : manifest.segments) {
-    w.text(ref.file);
-    w.varint(ref.range.first.value);
-    w.varint(ref.range.last.value);
-  }
-  return out;
-}
-
-std::vector<segment_ref> decode_manifest(std::string_view bytes) {
-  std::vector<segment_ref> refs;
-  byte_reader r(bytes);
-  if (r.fixed<std::uint8_t>() != manifest_version) return refs;
-  for (auto n = r.varint(); n > 0 && r.ok(); --n) {
-    segment_ref ref;
-    ref.file = r.text();
-    ref.range.first = seq_no(r.varint());
-    ref.range.last = seq_no(r.varint());
-    refs.push_back(std::move(ref));
-  }
-  // A manifest that can't be read costs a rebuild from points, nothing more.
-  if (!r.done()) refs.clear();
-  return refs;
-}
 
 /// All live rows, ascending: of a shard without files one pass over its points instead of a look-up for each.
 result<std::vector<row>> read_all_rows(const kv_store& kv, const tenant_keyspace& keys, const shard_key& key,
@@ -372,7 +342,7 @@ result<stored_shard> read_stored_shard(const kv_store& kv, const tenant_keyspace
   std::string bytes;
   const auto listed = kv.get(points, keys.manifest(key.collection, key.shard), bytes, at);
   if (!listed) return listed.error();
-  if (*listed) out.segments = decode_manifest(bytes);
+  if (*listed) out.segments = decode_segment_list(bytes);
   const auto counted = kv.get(points, keys.counters(key.collection, key.shard), bytes, at);
   if (!counted) return counted.error();
   if (!*counted) return out;
@@ -393,7 +363,7 @@ result<std::uint64_t> rows_awaiting_build(const node_services& node, const colle
   if (!found) return found.error();
   const auto directory = shard_directory(node, {of.owner, of.id, shard});
   std::uint64_t waiting = 0, sealed_to = 0;
-  for (const auto& ref : *found ? decode_manifest(manifest) : std::vector<segment_ref>()) {
+  for (const auto& ref : *found ? decode_segment_list(manifest) : std::vector<segment_ref>()) {
     const auto rows = ref.range.last.value - ref.range.first.value + 1;
     const bool outdated = rows >= bounds.graph_rows_min && ref.file.find("-m") != ref.file.npos && !ref.file.ends_with(segment_ending(of.config.hnsw));
     if (std::error_code ignored; outdated || !std::filesystem::exists(directory / ref.file, ignored)) waiting += rows;
@@ -422,6 +392,13 @@ std::uint64_t unsealed_points(const node_services& node, const collection_record
     for (const auto& ref : stored->segments)
       if (std::error_code unknown; std::filesystem::exists(shard_directory(node, key) / ref.file, unknown))
         seqs -= std::min(seqs, ref.range.last.value - ref.range.first.value + 1);
+    // A fork's versions leap, so there the range says little about the newest rows.
+    const seq_range newest{seq_no(stored->segments.back().range.last.value + 1), stored->counters.last_seq};
+    if (seqs > stored->counters.points && newest.first <= newest.last) {
+      std::uint64_t live = 0;
+      if (scan_live_rows(node.kv, keys, key, newest, nullptr, [&live](seq_no, std::string_view) { return ++live > 0; }))
+        seqs -= std::min(seqs, newest.last.value - newest.first.value + 1 - live);
+    }
     points -= std::min(points, stored->counters.points - std::min(stored->counters.points, seqs));
   }
   return points;
@@ -453,7 +430,7 @@ recorded_manifest record_manifest(kv_store& kv, const manifest_update& update) {
     return out;
   }
   kv_batch batch;
-  batch.put(points, keys.manifest(collection, shard), encode_manifest(update.manifest));
+  batch.put(points, keys.manifest(collection, shard), encode_segment_list(update.manifest.segments));
   const auto [graph_begin, graph_end] = keys.range(collection, shard, 'G');
   out.status = kv.scan(points, graph_begin, graph_end, [&](std::string_view piece, std::string_view) {
     if (update.keeps_graph) return false;

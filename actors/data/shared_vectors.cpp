@@ -4,6 +4,7 @@
 #include "actors/data/shard_loader.hpp"
 #include "storage/apply/change_trim.hpp"
 #include "storage/apply/records.hpp"
+#include "storage/apply/snapshot_task.hpp"
 #include "storage/kv/value_reference.hpp"
 #include "storage/kv/value_sharing.hpp"
 #include "storage/segment/vector_locations.hpp"
@@ -40,6 +41,11 @@ result<sharing_outcome> share_vectors(kv_store& kv, const tenant_keyspace& keys,
   // The compaction rewrites all of the shard's points, so it has to free a share of them.
   constexpr std::uint64_t bytes_per_gain_max = 16;
   constexpr std::uint64_t file_bytes_min = 1U << 20;  // well above its parity
+  // A restore or fork would write points behind the compaction.
+  if (const auto whole = check_not_restoring(kv, nullptr, keys, shard.collection); !whole) {
+    if (whole.error().code != ec::not_ready) return whole.error();
+    return sharing_outcome{{}, 0, true};
+  }
   const auto stored = read_stored_shard(kv, keys, shard, nullptr);
   if (!stored) return stored.error();
   const auto& counters = stored->counters;
@@ -78,7 +84,7 @@ result<sharing_outcome> share_vectors(kv_store& kv, const tenant_keyspace& keys,
     out.freed_bytes = gain;
   }
   if (relinks) kv.damage().clear_if([&](const damage_report& one) { return shard_with_broken_link(one) == shard; });
-  out.has_retired = differs->has_retired;
+  out.is_unfinished = differs->has_retired;
   return out;
 }
 

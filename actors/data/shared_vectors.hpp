@@ -24,7 +24,7 @@ struct sharing_outcome {
   /// When one of them is gone, the shard needs another call.
   std::vector<std::filesystem::path> files;
   std::uint64_t freed_bytes = 0;  ///< an estimate; 0 without a compaction
-  bool has_retired = false;       ///< a later call deletes files that reads still need
+  bool is_unfinished = false;     ///< call again: reads still need a replaced file, or a task writes the points
 };
 
 /// An error loses nothing, and the call can be repeated.

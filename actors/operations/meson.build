@@ -13,8 +13,8 @@ operations_deps = [query_dep, bm25_vectors_dep, client_dep, metering_dep, tenanc
 operations_lib = static_library('waggle_operations',
   custom_target(kwargs: async_unit, output: 'inference.unity.cpp', input: ['inference.cpp']),
   custom_target(kwargs: async_unit, output: 'reads.unity.cpp', input: [
-    'admission.cpp', 'archived_snapshots.cpp', 'collections.cpp', 'deleted_collections.cpp', 'lost_vectors.cpp',
-    'notes.cpp', 'queries.cpp']),
+    'admission.cpp', 'archived_snapshots.cpp', 'collections.cpp', 'deleted_collections.cpp', 'forks.cpp',
+    'lost_vectors.cpp', 'notes.cpp', 'queries.cpp']),
   custom_target(kwargs: async_unit, output: 'searches.unity.cpp', input: [
     'execution.cpp', 'multi_search.cpp', 'search_planner.cpp', 'searches.cpp', 'text_similarity.cpp']),
   custom_target(kwargs: async_unit, output: 'writes.unity.cpp', input: [

@@ -7,6 +7,7 @@
 #include <unordered_map>
 
 #include "actors/protocol/collection_files.hpp"
+#include "actors/replication/fork_files.hpp"
 #include "actors/replication/replica.hpp"
 #include "actors/replication/work_charges.hpp"
 #include "actors/runtime/ask_actor.hpp"
@@ -100,6 +101,8 @@ class group_state final : public replication_group_actor::base, private replica_
       caf::anon_send(self, go_on{std::make_shared<call>(std::move(done))});
     };
   }
+
+  void link_files(const applied_batch& applied) override { link_fork_files(node_, applied); }
 
   void tell(applied_batch& changes, call done) override {
     struct counting {

@@ -411,8 +411,9 @@ void replica::start_apply() {
   entries->erase(later, entries->end());
   for (const auto& e : *entries) applied_indexes_.push_back(e.index);
   auto outcome = std::make_shared<result<applied_batch>>();
-  auto work = [machine = machine_.get(), entries, outcome] {
+  auto work = [&world = world_, machine = machine_.get(), entries, outcome] {
     *outcome = machine->apply(*entries);
+    if (*outcome) world.link_files(**outcome);
     return *outcome ? (*outcome)->work : replica_world::shares();
   };
   auto then = [this, entries, outcome, began_us = node_.time.steady_us()] {

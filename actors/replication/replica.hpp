@@ -47,6 +47,8 @@ class replica_world {
   virtual void after(std::chrono::microseconds pause, call done) = 0;
   /// The same for who is on another thread. The replica lives as long as this function.
   virtual std::function<void(call)> way_back() = 0;
+  /// In the job that has applied the batch: new forks get their sources' segment files.
+  virtual void link_files(const applied_batch&) {}
   /// Shards and catalogs that are in memory take what changed; `done` when all have, at once if there are none.
   virtual void tell(applied_batch& changes, call done) = 0;
   /// Only the simulator's mutants name one.

@@ -114,7 +114,7 @@ boost::asio::awaitable<void> vector_sharing::settle(shard_key shard, sharing_mod
     auto range = keys.collection_range(shard.collection);
     freed.push_back({std::move(range.first), std::move(range.second), 0, done->freed_bytes});
   }
-  if (done->has_retired) co_return;
+  if (done->is_unfinished) co_return;
   pending_.erase(shard);
   if (!done->files.empty()) watched_[shard] = std::move(done->files);
 }

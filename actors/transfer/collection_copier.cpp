@@ -2,12 +2,13 @@
 
 #include <tuple>
 
+#include "actors/backup/graph_source.hpp"
 #include "actors/backup/whole_view.hpp"
 #include "actors/transfer/long_steps.hpp"
+#include "actors/transfer/points_digest.hpp"
 #include "actors/transfer/source_removal.hpp"
 #include "actors/transfer/stored_collection.hpp"
 #include "storage/apply/records.hpp"
-#include "storage/backup/archive_writer.hpp"
 
 namespace waggle {
 namespace {
@@ -17,7 +18,7 @@ constexpr std::uint64_t hashed_at_once = 10'000;  ///< others' long work waits f
 constexpr int copies_max = 5;                      ///< of a collection that is written to meanwhile
 
 /// The next points, hashed as they go by. None: that was all.
-result<std::vector<point>> next_page(point_cursor& points, content_digest& hash) {
+result<std::vector<point>> next_page(point_cursor& points, points_digest& hash) {
   std::vector<point> page;
   for (std::size_t bytes = 0; bytes < copy_page_bytes && page.size() < copy_page_points;) {
     const auto p = points.next();
@@ -37,7 +38,7 @@ bool is_about_the_node(ec code) {
 }
 
 collection_copier::reply<collection_copier::content> collection_copier::hash(point_cursor& points) {
-  content_digest so_far;
+  points_digest so_far;
   while (true) {
     auto some = [&points, &so_far]() -> result<bool> {
       for (const auto upto = so_far.points() + hashed_at_once; so_far.points() < upto;) {
@@ -58,7 +59,7 @@ collection_copier::reply<collection_copier::content> collection_copier::hash(poi
 }
 
 collection_copier::reply<collection_copier::content> collection_copier::fill(point_cursor& points, const collection_record& aside, const employer& by) {
-  content_digest so_far;
+  points_digest so_far;
   while (true) {
     if (const auto may = by.may_go_on(); !may) co_return may.error();
     auto read = [&points, &so_far] { return next_page(points, so_far); };
@@ -74,6 +75,25 @@ collection_copier::reply<collection_copier::content> collection_copier::fill(poi
   if (!there) co_return there.error();
   if (*there != sent) co_return failure::internal("the copy of a collection has other points than its source");
   co_return sent;
+}
+
+/// A graph that cannot be read, or is replaced meanwhile, is built again.
+collection_copier::reply<void> collection_copier::carry_graphs(const collection_record& source, const collection_record& aside, const employer& by) {
+  const auto graphs = own_graphs(node_);
+  for (std::uint32_t shard = 0; !source.spread && shard < source.config.shard_count; ++shard) {
+    graph_piece_place place{{source.owner, source.id, shard_id(shard)}, source.config.hnsw};
+    while (true) {
+      if (const auto may = by.may_go_on(); !may) co_return may.error();
+      auto read = [&graphs, &place] { return graphs(place); };
+      auto bytes = co_await run_patiently(node_.rt, job_, read);
+      const auto head = bytes ? head_of_graph_piece(*bytes) : bytes.error();
+      if (!head) break;
+      place.first = head->end;
+      native::graph_piece piece{shard_id(shard), std::move(*bytes)};
+      if (const auto carried = co_await entries_.carry(aside, std::move(piece)); !carried) co_return carried.error();
+    }
+  }
+  co_return result<void>();
 }
 
 collection_copier::reply<void> collection_copier::copy(const tenant_view& view, const collection_record& source, collection_move& move,
@@ -103,6 +123,7 @@ collection_copier::reply<void> collection_copier::copy_unless(std::optional<std:
     if (there) std::tie(move.points, move.digest) = *there;
     done = there ? by.may_go_on() : result<void>(there.error());
   }
+  if (done) done = co_await carry_graphs(source, *aside, by);
   if (done && written) {
     auto measure = [this, &move] { return measure_stored(node_.kv, from_, move.source); };
     const auto now = co_await run_blocking(node_.rt, std::move(measure));

@@ -71,6 +71,8 @@ class collection_copier {
   reply<content> hash(point_cursor& points);
   /// The copy, while it has no name. Both sides were found to have the same.
   reply<content> fill(point_cursor& points, const collection_record& aside, const employer& by);
+  /// Spares the copy the search for each point's neighbours (ADR 0040).
+  reply<void> carry_graphs(const collection_record& source, const collection_record& aside, const employer& by);
   /// Stages, verifies and names the copy. With a `label`, the staged collection has that as its description.
   reply<void> copy_unless(std::optional<std::uint64_t> written, point_cursor& points, const collection_record& source, collection_move& move,
                           const employer& by, std::string_view label = {});

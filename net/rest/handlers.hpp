@@ -54,6 +54,9 @@ answer list_deleted_collections(handler_context& c);
 answer restore_collection(handler_context& c);
 answer purge_collection(handler_context& c);
 
+// fork_route.cpp
+answer fork_collection(handler_context& c);
+
 // expiry.cpp
 answer set_collection_ttl(handler_context& c);
 answer set_vector_expiry(handler_context& c);

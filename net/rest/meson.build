@@ -16,7 +16,7 @@ rest_lib = static_library('waggle_rest',
     'operator_action.cpp']),
   custom_target(kwargs: async_unit, output: 'data.unity.cpp', input: [
     'collection_calls.cpp', 'collections.cpp', 'data_request.cpp', 'deleted_collection_routes.cpp',
-    'embedded_text.cpp', 'shapes.cpp', 'step_rights.cpp', 'vector_pages.cpp', 'vectors.cpp']),
+    'embedded_text.cpp', 'fork_route.cpp', 'shapes.cpp', 'step_rights.cpp', 'vector_pages.cpp', 'vectors.cpp']),
   custom_target(kwargs: async_unit, output: 'point_routes.unity.cpp', input: ['point_routes.cpp', 'point_writes.cpp']),
   custom_target(kwargs: async_unit, output: 'documents.unity.cpp', input: [
     'document_listing.cpp', 'document_order.cpp', 'document_puts.cpp', 'document_routes.cpp', 'file_routes.cpp', 'uploaded_file.cpp']),

@@ -192,6 +192,7 @@ constexpr route_schema schemas[] = {
     {"DELETE /collections/{name}", "{message: string, success: boolean, vectors_deleted: integer, bytes_freed: integer, restorable_seconds: integer}", "", "purge?: boolean"},
     {"POST /collections/{name}/force-save", "{success: boolean, message: string, flushed: boolean}", "", ""},
     {"POST /collections/{name}/rename", "{old_name: string, new_name: string, alias_retained: boolean, status: string}", "{new_name: string}", ""},
+    {"POST /collections/{name}/fork", "{success: boolean, collection: string, vector_count: integer, size_bytes: integer}", "{new_name: string}", ""},
     {"POST /collections/{name}/snapshot", "Snapshot", "", ""},
     {"GET /collections/{name}/snapshots", "{collection: string, snapshots: [Snapshot], incomplete?: [{id: string}], total: integer}", "", ""},
     {"DELETE /collections/{name}/snapshots/{id}", "{collection: string, snapshot_id: string, status: string}", "", ""},

@@ -48,6 +48,8 @@ constinit const route_group<handler_context> data_routes = {
     {"POST", "/collections/{name}/force-save", needs::write, "flush_collection", flush_collection, "Seal a collection's mutable segments", ""},
     {"POST", "/collections/{name}/rename", needs::manage, "rename_collection", rename_collection, "Rename a collection",
      R"({"new_name":"papers"})"},
+    {"POST", "/collections/{name}/fork", needs::manage, "fork_collection", fork_collection, "Copy a collection; the copy shares its files",
+     R"({"new_name":"staging"})"},
     {"POST", "/collections/{name}/snapshot", needs::manage, "create_snapshot", create_snapshot, "Create a snapshot", ""},
     {"GET", "/collections/{name}/snapshots", needs::read, "list_snapshots", list_snapshots, "List a collection's snapshots", ""},
     {"POST", "/collections/{name}/snapshots/{id}/restore", needs::manage, "restore_snapshot", restore_snapshot, "Restore a snapshot", ""},

@@ -59,6 +59,7 @@ result<void> state_machine::runner::operator()(const take_place_op& op) {
   const auto& old = *holder;
   // A collection that is only called so, too, is not meant.
   if (old && (!op.replace || old->config.name != op.name)) return refuse(ec::collection_already_exists);
+  if (old && old->is_being_forked()) return refuse_as_busy(old.get());
   const bool is_graph = op.name == graph_collection_name;
   graph_before_ = tenant_->now.graph;
   if (old) {

@@ -26,6 +26,8 @@ result<holding> state_machine::runner::billed_size(const collection_record& reco
 result<void> state_machine::runner::withdraw_collection(const collection_record& record) {
   const auto size = billed_size(record);
   if (!size) return size.error();
+  if (record.is_unfinished_fork())
+    if (const auto released = release_source_of(record); !released) return released.error();
   keep_collection(record.id);
   tx_.overlay.erase(kv_family::meta, keys_.name_record(record.config.name));
   for (const auto& alias : record.aliases) tx_.overlay.erase(kv_family::meta, keys_.name_record(alias));
@@ -78,12 +80,13 @@ result<void> state_machine::runner::operator()(const delete_collection_op& op) {
     drop_aside();
     return {};
   }
+  if (collection_->is_being_forked()) return refuse_as_busy();
   if (op.only_empty) {
     const auto size = billed_size(*collection_);
     if (!size) return size.error();
     if (size->points > 0) return refuse(ec::conflict, "The collection is not empty");
   }
-  const bool stays = op.keep_ms != 0 && !about_graph() && !is_annex(entry_.owner);
+  const bool stays = op.keep_ms != 0 && !about_graph() && !is_annex(entry_.owner) && !collection_->is_unfinished_fork();
   if (auto done = stays ? keep_deleted(op.keep_ms) : drop_collection(*collection_); !done) return done;
   out_.collection = *collection_;
   return {};

@@ -1,11 +1,11 @@
 // Snapshots and restores in bounded steps, and the deletion of snapshots (ADR 0069). The entry that begins a task
 // decides the quota and does all the accounting, so no step can be refused.
 #include <algorithm>
-#include <map>
 
 #include "storage/apply/runner.hpp"
 #include "storage/apply/snapshot_task.hpp"
 #include "storage/apply/staged_chunks.hpp"
+#include "storage/apply/step_page.hpp"
 
 namespace waggle {
 namespace {
@@ -18,27 +18,6 @@ holding limits_of(const snapshot_task_op& step) {
           std::clamp<std::uint64_t>(step.sizes.front().bytes, 1, step_max.bytes)};
 }
 
-struct step_page {
-  std::map<std::string, std::string> by_id;  ///< encoded points
-  std::string until;                         ///< it has all ids below this one; "": all that are left
-};
-
-/// The first points under `prefix` with ids in [from, until).
-result<step_page> read_step_page(const write_overlay& store, const std::string& prefix, const std::string& from,
-                                 const std::string& until, holding most) {
-  step_page page{{}, until};
-  std::size_t bytes = 0;
-  const auto add = [&](std::string_view key, std::string_view value) {
-    const auto added = page.by_id.emplace_hint(page.by_id.end(), key.substr(prefix.size()), value);
-    bytes += key.size() + whole_size(value);
-    if (page.by_id.size() < most.points && bytes < most.bytes) return true;
-    page.until = added->first + '\0';
-    return false;
-  };
-  const auto end = until.empty() ? tenant_keyspace::after_prefix(prefix) : prefix + until;
-  if (auto scanned = store.scan_while(kv_family::points, prefix + from, end, add); !scanned) return scanned.error();
-  return page;
-}
 }  // namespace
 
 result<void> state_machine::runner::operator()(const snapshot_task_op& op) {
@@ -90,6 +69,12 @@ void state_machine::runner::put_task(snapshot_task task) {
 }
 
 result<void> state_machine::runner::step_snapshot_task(const snapshot_task_op& op) {
+  // Whoever waits for the source drives the steps of its fork.
+  if (collection_->is_being_forked()) {
+    auto fork = machine_.find_collection(tx_, entry_.owner, collection_->task->partner);
+    if (!fork) return fork.error();
+    if (*fork) collection_ = std::move(*fork);
+  }
   auto found = find_snapshot_progress(tx_.overlay, keys_, collection_->id);
   if (!found) return found.error();
   out_.items.emplace_back();
@@ -104,7 +89,9 @@ result<void> state_machine::runner::step_snapshot_task(const snapshot_task_op& o
     if (auto done = staged_step(progress.staged, most); !done) return done;
     finished = progress.staged.chunks_done == progress.staged.chunks;
   } else {
-    auto until = progress.kind == task_kind::restore ? restore_step(progress, most) : copy_step(progress, most);
+    auto until = collection_->is_unfinished_fork()     ? fork_step(progress.shard, progress.from)
+                 : progress.kind == task_kind::restore ? restore_step(progress, most)
+                                                       : copy_step(progress, most);
     if (!until) return until.error();
     progress.from = std::move(*until);
     if (progress.from.empty()) ++progress.shard.value;
@@ -124,6 +111,8 @@ result<void> state_machine::runner::touch_shards() {
 
 /// The shards get a delta even if another caller's step has ended the task, so this caller also waits for their reload.
 result<void> state_machine::runner::end_snapshot_task() {
+  if (collection_->is_unfinished_fork())
+    if (auto ended = end_fork(); !ended) return ended;
   for (std::uint32_t s = 0; s < collection_->config.shard_count && !collection_->spread; ++s) {
     const auto writer = tx_.shard(collection_, shard_id(s));
     if (!writer) return writer.error();

@@ -32,6 +32,8 @@ struct snapshot_task {
   std::int64_t as_of_ms = 0;      ///< a restore leaves out what has expired by then
   std::uint64_t position = 0;     ///< of the tenant's ledger before the task
   std::vector<seq_no> last_seqs;  ///< of each shard, likewise
+  /// During a fork (ADR 0142), the other collection. The source's task is a `snapshot` and the fork's a `restore`.
+  collection_id partner{};
   bool operator==(const snapshot_task&) const = default;
 };
 
@@ -42,6 +44,8 @@ struct collection_record {
   /// The same, by a task whose steps send their rows to the loaded shards (ADR 0119).
   bool writing() const { return task && task->kind == task_kind::writing; }
   bool has_staged_write() const { return task && task->kind >= task_kind::preparing; }
+  bool is_being_forked() const { return task && task->partner.value != 0 && task->kind == task_kind::snapshot; }
+  bool is_unfinished_fork() const { return task && task->partner.value != 0 && task->kind == task_kind::restore; }
   /// Only its task may change points.
   bool locked() const { return task && task->kind != task_kind::snapshot; }
   /// A graph gets notes with its first vector index. Until then its shard is never loaded, and keeps no tombstones.

@@ -27,7 +27,8 @@ struct catalog_change {
   collection_record record;
   bool dropped = false;
   std::optional<collection_record> replaced = {};  ///< went in the same moment
-  bool restorable = false;  ///< of a dropped one: its files stay, until a second change drops it without this flag
+  bool restorable = false;   ///< of a dropped one: its files stay, until a second change drops it without this flag
+  bool begins_fork = false;  ///< its entry ended the batch, so the source's segment files are the fork's, too
 };
 
 }  // namespace waggle

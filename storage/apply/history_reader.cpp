@@ -62,6 +62,7 @@ result<std::vector<history_reader::collection>> history_reader::collections(std:
     if (bytes.empty()) continue;
     auto record = decode_collection(bytes);
     if (!record) return record.error();
+    if (record->is_unfinished_fork()) continue;  // it may have been deleted before it had all its points
     auto& one = all.emplace_back();
     one.record = std::move(*record);
     // A position inside the restore of a snapshot, or a large write by filter, stands for the points before it.

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <limits>
 
+#include "base/json.hpp"
 #include "storage/apply/annex.hpp"
 #include "storage/apply/write_overlay.hpp"
 #include "storage/stable_hash.hpp"
@@ -24,6 +25,17 @@ result<std::uint64_t> add_to(write_overlay& store, const std::string& key, int c
 }
 
 }  // namespace
+
+std::optional<std::string> parent_of(const std::string& payload) {
+  // Most payloads have none: look for the word before parsing.
+  if (payload.find("\"parent_id\"") == payload.npos) return std::nullopt;
+  thread_local json_parser parser;
+  const auto parsed = parser.parse(payload);
+  if (!parsed) return std::nullopt;
+  const auto parent = (*parsed)["parent_id"];
+  if (!parent.is_string()) return std::nullopt;
+  return std::string(parent.as_string());
+}
 
 std::string parent_key(const tenant_keyspace& keys, collection_id collection, bool distributed, shard_id shard, std::string_view parent) {
   if (!distributed) return keys.parent_count(collection, shard_id{}, parent);

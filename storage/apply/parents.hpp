@@ -2,6 +2,7 @@
 // The `parent_id`s of a collection that is spread over groups (ADR 0046). Each shard counts its own, so one whose points lie in several shards is
 // counted in each. Shards keep them in the order of their hashes and tell the first ones: a bottom-k sample (Cohen & Kaplan, PODC 2007), which is
 // all of them up to `parent_sample::size_max`. Any thread.
+#include <optional>
 #include <span>
 #include <vector>
 
@@ -11,6 +12,9 @@
 #include "storage/kv/kv_store.hpp"
 
 namespace waggle {
+
+/// `parent_id`, if it is a string.
+std::optional<std::string> parent_of(const std::string& payload);
 
 /// Gives `parent` a point more (`change` 1) or less (-1); returns how many parents the collection has more by that: 1, 0 or -1.
 result<int> count_child(write_overlay& store, const tenant_keyspace& keys, collection_id collection, std::string_view parent, int change);

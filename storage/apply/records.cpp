@@ -118,6 +118,8 @@ void collection_fields(auto io, auto& record, std::uint8_t in_version, auto put_
     io.fixed(record.task->as_of_ms);
     io.varint(record.task->position);
     io.repeat(record.task->last_seqs, record.config.shard_count, [&](auto& seq) { io.varint(seq.value); });
+    if (in_version == collection_record_version && record.task->kind <= task_kind::restore && record.task->snapshot.empty())
+      io.varint(record.task->partner.value);
   }
   if (io.optional(record.spread, implied_by(collection_version_with_spread))) {
     io.varint(record.spread->first.value, record.spread->revision);

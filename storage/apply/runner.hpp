@@ -62,6 +62,8 @@ class state_machine::runner {
   // Snapshots in steps: apply_snapshots.cpp.
   result<void> operator()(const snapshot_task_op& op);
   result<void> operator()(const delete_snapshot_op& op);
+  // apply_forks.cpp.
+  result<void> operator()(const fork_collection_op& op);
   // Large writes by filter: apply_filter_writes.cpp.
   result<void> operator()(const filter_write_op& op);
   // The change index: change_trim.cpp.
@@ -165,6 +167,12 @@ class state_machine::runner {
   /// These return the lower bound of the ids that are left; "": the shard is done.
   result<std::string> copy_step(const snapshot_progress& at, holding most);
   result<std::string> restore_step(const snapshot_progress& at, holding most);
+  // apply_forks.cpp
+  /// Returns as `copy_step` does.
+  result<std::string> fork_step(shard_id shard, const std::string& from);
+  result<void> end_fork();
+  /// Ends the task of the fork's source.
+  result<void> release_source_of(const collection_record& fork);
   // The past: apply_history.cpp.
   result<void> begin_history();
   result<void> set_history(const history_policy& policy);

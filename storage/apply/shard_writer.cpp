@@ -4,6 +4,7 @@
 #include <unordered_set>
 
 #include "base/json.hpp"
+#include "storage/apply/fork_writer.hpp"
 #include "storage/apply/nearby_points.hpp"
 #include "storage/apply/parents.hpp"
 #include "storage/apply/records.hpp"
@@ -19,17 +20,6 @@ namespace waggle {
 namespace {
 using kv_family::points;
 using kv_family::meta;
-
-/// payload.parent_id when it is a string. Most payloads have none: look for the word before parsing.
-std::optional<std::string> parent_of(const std::string& payload) {
-  if (payload.find("\"parent_id\"") == payload.npos) return std::nullopt;
-  thread_local json_parser parser;
-  const auto parsed = parser.parse(payload);
-  if (!parsed) return std::nullopt;
-  const auto parent = (*parsed)["parent_id"];
-  if (!parent.is_string()) return std::nullopt;
-  return std::string(parent.as_string());
-}
 
 std::string change_value(char op, std::string_view id) {
   std::string value(1, op);
@@ -120,8 +110,12 @@ seq_no shard_writer::next_seq() {
 result<void> shard_writer::retire(const stored_point& old, seq_no at) {
   if (history_) history_->keep_point(collection_->id, shard_, old, at);
   // Copy on write: the snapshot's steps may not have reached this point yet.
-  if (const auto& task = collection_->task; task && task->kind == task_kind::snapshot && old.seq <= task->last_seqs[shard_.value])
-    overlay_.put(points, keys_.snapshot_point(collection_->id, shard_, task->snapshot, old.data.id.str()), encode_stored_point(old.seq, old.data, old.missing));
+  if (const auto& task = collection_->task; task && task->kind == task_kind::snapshot && old.seq <= task->last_seqs[shard_.value]) {
+    if (!collection_->is_being_forked())
+      overlay_.put(points, keys_.snapshot_point(collection_->id, shard_, task->snapshot, old.data.id.str()), encode_stored_point(old.seq, old.data, old.missing));
+    else if (auto kept = fork_writer(overlay_, keys_, task->partner, shard_).keep(old); !kept)
+      return kept;
+  }
   overlay_.erase(points, keys_.change(collection_->id, shard_, old.seq));
   if (collection_->is_indexed()) overlay_.put(points, keys_.tombstone(collection_->id, shard_, old.seq), tenant_keyspace::be64(at.value));
   if (old.data.expires_ms != 0) {

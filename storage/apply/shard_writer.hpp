@@ -63,6 +63,8 @@ class shard_writer {
   result<std::uint64_t> write_staged(const std::string& id, const json_value& changes);
   /// Likewise. Returns the logical bytes that it has read or written, whichever are more.
   result<std::uint64_t> write_change(staged_change&& change);
+  /// Later writes get versions above `used`, which is at least the next one.
+  void skip_versions(seq_no used) { counters_.last_seq = used; }
   void finish_task() { delta_.unfinished = false; }
   void request_reload() { delta_.reload = true; }
 

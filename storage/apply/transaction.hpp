@@ -54,6 +54,7 @@ struct state_machine::transaction {
   group_totals totals;
   std::uint64_t written = 0;  ///< bytes of points, also by entries that were refused after all; they are in memory several times
   std::set<std::string> quarantined;  ///< shards that got a record with lost vectors
+  std::vector<std::shared_ptr<const void>> loans;  ///< of the files that a fork's new references name
   bool refused_for_damage = false;    ///< it ends the batch
   bool counted_reads = false;
   change_recorder* recorder = nullptr;  ///< of a rehearsal, whose batch is never written

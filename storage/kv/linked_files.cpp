@@ -13,6 +13,7 @@
 #include "base/log.hpp"
 #include "base/mapping_guard.hpp"
 #include "storage/kv/directory.hpp"
+#include "storage/kv/file_parity.hpp"
 #include "storage/kv/rocks_database.hpp"
 #include "storage/kv/value_reference.hpp"
 #include "storage/kv/vector_source.hpp"
@@ -79,6 +80,37 @@ result<link_id> linked_files::add(const std::string& shard, const std::filesyste
 }
 
 result<void> linked_files::sync() const { return sync_directory(directory_); }
+
+std::shared_ptr<const link_id> linked_files::lend(const link_id& from, const std::string& to_shard) {
+  const link_id loan{to_shard, from.number};
+  std::unique_lock lock(mutex_);
+  auto& known = loans_[loan];
+  if (known) return known;
+  // It is on loan before `between` lists it.
+  auto link = known = std::make_shared<const link_id>(link_id{to_shard, std::random_device()()});
+  lock.unlock();
+  std::error_code failed, without_parity;
+  std::filesystem::create_hard_link(path_of(from), path_of(*link), failed);
+  if (!failed && std::filesystem::file_size(parity_of(from), without_parity) == parity_stripe_bytes)
+    std::filesystem::create_hard_link(parity_of(from), parity_of(*link), without_parity);
+  const bool durable = !failed && sync();
+  lock.lock();
+  if (!failed) links_.insert(*link);
+  if (durable) return link;
+  loans_.erase(loan);
+  return nullptr;
+}
+
+bool linked_files::recall(const link_id& link) {
+  const std::lock_guard lock(mutex_);
+  for (auto it = loans_.lower_bound({link.shard}); it != loans_.end() && it->first.shard == link.shard; ++it) {
+    if (*it->second != link) continue;
+    if (it->second.use_count() > 1) return false;
+    loans_.erase(it);
+    break;
+  }
+  return true;
+}
 
 result<void> linked_files::patch(const link_id& link, std::uint64_t offset, std::string_view bytes) {
   const auto path = path_of(link);

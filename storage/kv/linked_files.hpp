@@ -45,6 +45,11 @@ class linked_files {
   /// The link is durable after `sync`.
   result<link_id> add(const std::string& shard, const std::filesystem::path& file);
   result<void> sync() const;
+  /// A durable link of another shard to the same file and parity; the same one each time, until it is recalled. Null
+  /// if it cannot be made. One thread at a time for each `to_shard`.
+  std::shared_ptr<const link_id> lend(const link_id& from, const std::string& to_shard);
+  /// False while someone holds it from `lend`, and so may yet write a reference. Otherwise it is never lent again.
+  bool recall(const link_id& link);
   /// Overwrites bytes, without a sync. A missing file is made.
   result<void> patch(const link_id& link, std::uint64_t offset, std::string_view bytes);
 
@@ -80,6 +85,7 @@ class linked_files {
   mutable std::mutex mutex_;
   std::shared_ptr<epoch> epoch_ = std::make_shared<epoch>();
   std::set<link_id> links_;
+  std::map<link_id, std::shared_ptr<const link_id>> loans_;  ///< by the borrowing shard and the lender's number
   std::map<link_id, std::weak_ptr<epoch>> retired_;
   std::set<std::pair<link_id, bool>> logged_;
   std::set<std::string> damaged_;

@@ -8,6 +8,7 @@
 #include "storage/kv/archived_shard.hpp"
 #include "storage/kv/lost_vector_marks.hpp"
 #include "storage/kv/quarantined_records.hpp"
+#include "storage/kv/stored_references.hpp"
 #include "storage/kv/tenant_values.hpp"
 #include "storage/kv/value_sharing.hpp"
 #include "storage/kv/vector_source.hpp"
@@ -71,6 +72,7 @@ bool reference_reader::is_current(std::string_view key, std::string_view stored)
 }
 
 result<std::string_view> reference_reader::resolve(std::string_view key, std::string_view stored) {
+  if (stored_references::wanted()) return stored;
   const auto reference = value_reference::decode(stored);
   if (!reference) return unresolved("a reference to vectors is malformed");
   const link_id link{std::string(key.substr(0, shard_prefix_bytes)), reference->file};

@@ -242,6 +242,7 @@ result<void> value_sharing::release(rocks_database& in, const std::string& shard
   const std::lock_guard alone(in.links.maintenance);
   sorted_links known(in.links, shard, files);
   auto& unused = known.stale;
+  std::erase_if(unused, [&in](const link_id& link) { return !in.links.recall(link); });
   const auto note = [&unused](std::string_view, const value_reference& reference) {
     std::erase_if(unused, [&](const link_id& link) { return link.number == reference.file; });
     return !unused.empty();
@@ -276,6 +277,17 @@ result<void> value_sharing::release_between(std::string_view begin, std::string_
   for (const auto& link : (*base)->links.between(begin, end))
     if (auto released = release(**base, link.shard, {}); !released) return released;
   return {};
+}
+
+std::shared_ptr<const std::uint64_t> value_sharing::lend(const std::string& from, std::uint64_t file,
+                                                         const std::string& to) {
+  const auto base = database_of(to);
+  auto link = base && *base ? (*base)->links.lend({from, file}, to) : nullptr;
+  if (!link) return nullptr;
+  // A tenant's database forgets its loans when it is closed, so the result keeps that open.
+  const auto held =
+      std::make_shared<std::pair<std::shared_ptr<rocks_database>, decltype(link)>>(*base, std::move(link));
+  return {held, &held->second->number};
 }
 
 bool value_sharing::has_lost_vectors(const kv_store& kv, const tenant_id& owner, collection_id collection) {

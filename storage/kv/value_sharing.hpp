@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <functional>
+#include <memory>
 #include <set>
 #include <span>
 #include <string>
@@ -54,6 +55,9 @@ class value_sharing {
   result<void> release(const std::string& shard, paths files);
   /// The same for all links of the shards in [begin, end), in the database of `begin`. An empty `end` is no bound.
   result<void> release_between(std::string_view begin, std::string_view end);
+  /// The number by which values of `to` can refer to the file that those of `from` know as `file`. Hold it until they
+  /// are written. Both shards are one tenant's. Null if the file cannot be linked.
+  std::shared_ptr<const std::uint64_t> lend(const std::string& from, std::uint64_t file, const std::string& to);
 
   // Damage, in the shared database only.
   /// Whether a read has met lost vectors in a file that the collection still needs. Does not block.

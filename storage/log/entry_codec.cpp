@@ -9,6 +9,7 @@
 #include "storage/log/document_codec.hpp"
 #include "storage/log/entry_prefix.hpp"
 #include "storage/log/entry_version.hpp"
+#include "storage/log/list_codec.hpp"
 #include "storage/log/lz4_block.hpp"
 #include "storage/log/offload_codec.hpp"
 #include "storage/log/operation.hpp"
@@ -34,26 +35,6 @@ Id get_bytes16(byte_reader& r) {
   return id;
 }
 
-void put(byte_writer& w, const std::vector<std::string>& list) {
-  w.varint(list.size());
-  for (const auto& text : list) w.text(text);
-}
-std::vector<std::string> get_strings(byte_reader& r) {
-  std::vector<std::string> list;
-  const auto n = get_count(r);
-  for (std::size_t i = 0; i < n && r.ok(); ++i) list.emplace_back(r.text());
-  return list;
-}
-void put(byte_writer& w, const std::vector<seq_no>& list) {
-  w.varint(list.size());
-  for (const auto seq : list) w.varint(seq.value);
-}
-std::vector<seq_no> get_seqs(byte_reader& r) {
-  std::vector<seq_no> list;
-  const auto n = get_count(r);
-  for (std::size_t i = 0; i < n && r.ok(); ++i) list.emplace_back(r.varint());
-  return list;
-}
 template <class T, class Put>
 void put_optional(byte_writer& w, const std::optional<T>& v, Put put_value) {
   w.fixed(static_cast<std::uint8_t>(v.has_value()));
@@ -78,6 +59,7 @@ struct op_writer {
   void operator()(const delete_collection_op& op) { put_delete_collection(w, op); }
   void operator()(const deleted_collection_op& op) { put_deleted_collection_op(w, op); }
   void operator()(const rename_collection_op& op) { w.text(op.new_name); }
+  void operator()(const fork_collection_op& op) { w.text(op.new_name); }
   void operator()(const upsert_points_op& op) {
     constexpr std::size_t around_point = 32;  // lengths and flags, about
     auto bytes = out.size();
@@ -370,6 +352,7 @@ operation get_operation(byte_reader& r, std::uint8_t version) {
     case 43: return drop_replaced_op{std::string(r.text()), get_strings(r)};
     case 44: return get_offload(r);
     case 45: return get_deleted_collection_op(r);
+    case 46: return fork_collection_op{std::string(r.text())};
     default: r.fail(); return delete_collection_op{};
   }
 }

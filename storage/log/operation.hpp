@@ -38,6 +38,10 @@ struct delete_collection_op {
 struct rename_collection_op {
   std::string new_name;
 };
+/// Makes a collection with the settings and points of the entry's. Steps of snapshot_task_op fill it (ADR 0142).
+struct fork_collection_op {
+  std::string new_name;
+};
 /// The entry's collection takes the name, aliases and UUID of another one, which is deleted. CONFLICT during a task.
 struct replace_collection_op {
   std::string name;
@@ -210,7 +214,7 @@ struct operation : std::variant<create_collection_op, update_collection_op, dele
                                delete_unchanged_op, hold_backups_op, build_aside_op, take_place_op, set_encoding_op, carry_graph_op,
                                spread_op, shard_terms_op, snapshot_indexes_op, snapshot_task_op, delete_snapshot_op, trim_changes_op,
                                filter_write_op, change_vectors_op, commit_graph_op, precondition_op, import_snapshot_op, document_op,
-                               replace_collection_op, drop_replaced_op, offload_op, deleted_collection_op> {
+                               replace_collection_op, drop_replaced_op, offload_op, deleted_collection_op, fork_collection_op> {
   using variant::variant;
 };
 

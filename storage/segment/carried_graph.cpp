@@ -7,6 +7,7 @@
 #include "base/codec.hpp"
 #include "base/limits.hpp"
 #include "storage/segment/file_io.hpp"
+#include "storage/segment/inherited_file.hpp"
 
 namespace waggle {
 namespace {
@@ -52,7 +53,7 @@ result<std::optional<open_graph>> open_largest(const std::string& directory, con
     const auto first = file ? file->read(0, segment_header_bytes) : file.error();
     const auto outline = first ? read_outline(*first, file->size()) : first.error();
     if (!outline) return outline.error();
-    if (outline->header.key != place.shard) return corrupt_segment("header", "it is another shard's");
+    if (outline->header.key != header_key_of(entry->path().native(), place.shard)) return corrupt_segment("header", "it is another shard's");
     if (outline->table.find(section::graph_level0) && (!largest || outline->header.rows > largest->outline.header.rows))
       largest.emplace(open_graph{std::move(*file), *outline});
   }

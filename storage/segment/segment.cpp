@@ -15,6 +15,7 @@
 #include "storage/payload/stored_column.hpp"
 #include "storage/segment/graph_codes.hpp"
 #include "storage/segment/index_file.hpp"
+#include "storage/segment/inherited_file.hpp"
 #include "storage/segment/paged_sections.hpp"
 #include "storage/segment/row_checksums.hpp"
 #include "storage/segment/segment_file.hpp"
@@ -436,7 +437,7 @@ result<std::shared_ptr<segment>> open_segment(const segment_file& file, const sh
                                               encoding vectors_as, std::span<const vector_space> declared) {
   const auto& path = file.mapping->path();
   const auto& h = file.containers.front().header;
-  if (h.key != expected) return corrupt_segment("header", "belongs to another tenant, collection or shard");
+  if (h.key != header_key_of(path, expected)) return corrupt_segment("header", "belongs to another tenant, collection or shard");
   if (h.measure != measure) return corrupt_segment("header", "has another metric");
   if (h.dimension != dimension) return corrupt_segment("header", "has another dimension");
   const auto& mapping = file.mapping;

@@ -5,6 +5,7 @@
 
 #include "base/checksum.hpp"
 #include "base/codec.hpp"
+#include "storage/segment/inherited_file.hpp"
 #include "storage/segment/segment.hpp"
 #include "storage/segment/segment_trailer.hpp"
 
@@ -125,7 +126,7 @@ result<void> verify_mapping(const segment& loaded, const read_pacer& pace) {
 result<void> verify_segment_file(const std::string& path, const shard_key& expected, const read_pacer& pace) {
   const auto file = file_reader::open(path);
   if (!file) return file.error();
-  return file_verifier(*file, pace).run(expected);
+  return file_verifier(*file, pace).run(header_key_of(path, expected));
 }
 
 result<std::vector<std::uint32_t>> verified_block_checksums(const std::string& path, const shard_key& expected,

@@ -5,6 +5,7 @@
 #include <tuple>
 
 #include "storage/segment/file_io.hpp"
+#include "storage/segment/inherited_file.hpp"
 #include "storage/segment/row_source.hpp"
 #include "storage/vector_codec.hpp"
 
@@ -27,7 +28,8 @@ result<vector_locations> vector_locations::read(const std::string& path, const s
     if (!header) return header.error();
     const auto outline = read_outline(*header, file->size() - at);
     if (!outline) return outline.error();
-    if (outline->header.key != expected) return corrupt_segment("header", "belongs to another shard");
+    if (outline->header.key != header_key_of(path, expected))
+      return corrupt_segment("header", "belongs to another shard");
     containers += outline->header.spaces;
     next = aligned_offset(at + outline->bytes);
     const auto* vectors = outline->table.find(section::vectors);

@@ -90,6 +90,8 @@ class Alone:
             {"id": id, "vector": [0.1, 0.2, 0.3, 0.4], "payload": {"kind": "a", "content": "honeybee dance", "file_path": path}}
             for id, path in (("v1", "bees.md"), ("v2", "ants.md"))]})
         client.delete("/collections/papers")
+        if example.function == "fork_collection":
+            client.delete("/collections/staging")
         if any(part in example.path for part in ("/documents", "/files/", "/reembed")):
             real["docs"] = "handbook"
             if client.get("/collections/handbook").status == 404:

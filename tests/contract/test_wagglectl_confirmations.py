@@ -34,7 +34,7 @@ READS = names("""accounts list, audit tail, audit verify, backup jobs, backup li
     tenant tiers, upgrade status, usage, version""")
 ADDS = names("""add-groups, backup consolidate, backup create, backup drill, backup upload, cluster backup create,
     cluster restore, collections create, hub keys create, init, join, keys create, migrate execute, migrate plan,
-    collections restore, tenant create, tenant export, token create""")
+    collections fork, collections restore, tenant create, tenant export, token create""")
 KEEPS_THE_DATA = names("""backup job, backup schedule, cluster backup cancel, compact, drain, failover, keys rotate,
     move, rebalance, resync, scrub, tenancy convert, tenancy encrypt, tenancy rotate-key, tenant hibernate,
     tenant ip-lists, tenant offload, tenant onload, tenant project, tenant quota, tenant rename, tenant resume,

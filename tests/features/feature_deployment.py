@@ -145,6 +145,8 @@ class Tenant:
             config = config | {"vectors": config["vectors"] | {"": config["vectors"][""] | {"on_disk": True}}}
         api = Qdrant(self.client())
         api.ok("PUT", "/collections/docs", config)
+        if "forks" in self.features and "distributed" not in self.features:
+            self.replace_by_fork()
         if "aliases" in self.features:
             alias = {"collection_name": "docs", "alias_name": "current"}
             api.ok("POST", "/collections/aliases", {"actions": [{"create_alias": alias}]})
@@ -161,6 +163,15 @@ class Tenant:
             api.client.ok("POST", f"{notes.path}/points", {"points": [{"id": "note", "text": MARKER}]})
             assert api.client.post(f"{notes.path}/reembed", {"embedding_provider": "small"}).status == 503
         self.write()
+
+    def replace_by_fork(self):
+        """`docs` becomes a fork, with a segment file of a source that is gone."""
+        client = self.client()
+        Qdrant(client).ok("PUT", "/collections/docs/points", {"points": self.points(self.writes + 1)})
+        client.seal("docs")
+        client.ok("POST", "/collections/docs/rename", {"new_name": "origin"})
+        client.ok("POST", "/collections/origin/fork", {"new_name": "docs"})
+        client.ok("DELETE", "/collections/origin?purge=true")
 
     def wait_until_distributed(self):
         client = self.client()

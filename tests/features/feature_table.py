@@ -28,6 +28,7 @@ from feature_deployment import MARKER, OPERATOR, PLAN_BYTES, POINTS, Tenant
 from mcp_client import CORE_PATH, Mcp
 from qdrant_routes import Qdrant
 from usage_history import by_day, statement
+from vector_oracle import check_stored
 
 
 def eventually_passes(check):
@@ -259,6 +260,24 @@ def deleted_collections(tenant):
     client.ok("POST", "/deleted_collections/docs/restore")
 
 
+def forks(tenant):
+    """`docs` is a fork itself, and is forked again."""
+    yield
+    client = tenant.client()
+    if "quotas" in tenant.features:
+        set_quota(tenant, quota_of(tenant) + POINTS)
+    forked = client.post(f"/collections/{tenant.collection}/fork", {"new_name": "fork"})
+    if forked.status == 409:
+        assert {"distributed", "split"} & set(tenant.features)
+    else:
+        points = tenant.points(tenant.points_version)
+        tenant.write()
+        check_stored(Qdrant(client), points, "fork")
+        client.ok("DELETE", "/collections/fork?purge=true")
+    if "quotas" in tenant.features:
+        set_quota(tenant, quota_of(tenant))
+
+
 def backups(tenant):
     saved, backup = tenant.state, back_up(tenant.client(), format="json")
     yield
@@ -433,6 +452,7 @@ FEATURES = {
     "crash": Feature(crash),
     "archived_snapshots": Feature(archived_snapshots),
     "deleted_collections": Feature(deleted_collections),
+    "forks": Feature(forks),
     "backups": Feature(backups),
     "shared_backups": Feature(backups, ("shared_backups",)),
     "incremental_backups": Feature(incremental_backups),

@@ -14,6 +14,7 @@
 #include "tools/wagglectl/completion.hpp"
 #include "tools/wagglectl/dry_run.hpp"
 #include "tools/wagglectl/duration_option.hpp"
+#include "tools/wagglectl/fork_command.hpp"
 #include "tools/wagglectl/founding.hpp"
 #include "tools/wagglectl/graph/graph_commands.hpp"
 #include "tools/wagglectl/help.hpp"
@@ -43,6 +44,7 @@ struct command_line {
   create_options create;
   std::optional<reembed_command> reembed;
   std::optional<deleted_collection_commands> deleted;
+  std::optional<fork_command> fork;
   std::optional<point_commands> points;
   doctor_options doctor;
   import_options import;
@@ -66,7 +68,6 @@ struct command_line {
   CLI::App* list = nullptr;
   CLI::App* create_command = nullptr;
   CLI::App* show = nullptr;
-  CLI::App* remove = nullptr;
   CLI::App* lost = nullptr;
   CLI::App* snapshots = nullptr;
   CLI::App* remove_snapshot = nullptr;
@@ -187,10 +188,8 @@ struct command_line {
     list->add_option("--tenant", listed_tenant, "List this tenant's collections, as an operator")->type_name("UUID");
     show = collections->add_subcommand("show", "Describe a collection");
     show->add_option("name", collection, "Name of the collection")->required();
-    remove = collections->add_subcommand("delete", "Delete a collection and its points");
-    remove->add_option("name", collection, "Name of the collection")->required();
-    remove->add_flag("--purge")->description("Leave no copy that can be restored; its snapshots stay");
     deleted.emplace(*collections);
+    fork.emplace(*collections);
     create_command = collections->add_subcommand("create", "Create a collection");
     create_command->add_option("name", create.name, "Name of the collection")->required();
     create_command->add_option("--dimension", create.dimension, "Dimension of your own vectors (default: the embedding provider's, or the node's)")
@@ -213,7 +212,7 @@ struct command_line {
     for (auto* command : {lost, snapshots, remove_snapshot})
       command->add_option("--tenant", listed_tenant, "Act for this tenant, as an operator")->type_name("UUID");
     remove_snapshot->add_option("id", snapshot_id, "Id of the snapshot")->required();
-    for (auto* command : {list, show, remove, create_command, lost, snapshots, remove_snapshot}) command->fallthrough();
+    for (auto* command : {list, show, create_command, lost, snapshots, remove_snapshot}) command->fallthrough();
   }
   void add_audit() {
     auto* audit = app.add_subcommand("audit", "Read and verify the audit log");
@@ -430,7 +429,7 @@ outcome<exit_code> dispatch(command_line& line, console& io, const environment& 
   if (line.lost->parsed()) return run_collections_lost(*context, line.listed_tenant, line.collection);
   if (line.snapshots->parsed()) return run_snapshots_list(*context, line.listed_tenant, line.collection);
   if (line.remove_snapshot->parsed()) return run_snapshots_delete(*context, line.listed_tenant, line.collection, line.snapshot_id);
-  if (line.remove->parsed()) return run_collections_delete(*context, line.collection, (*line.remove)["--purge"]->as<bool>());
+  if (line.fork->parsed()) return line.fork->run(*context);
   if (line.deleted->parsed()) return line.deleted->run(*context);
   if (line.collections->parsed()) return run_collections_list(*context, line.listed_tenant);
   if (line.points->parsed()) return line.points->run(*context);

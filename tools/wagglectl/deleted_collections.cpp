@@ -18,19 +18,25 @@ std::uint64_t whole_number(json_value value) {
 }  // namespace
 
 deleted_collection_commands::deleted_collection_commands(CLI::App& collections)
-    : list_(collections.add_subcommand("deleted", "List the deleted collections that can be restored")),
+    : delete_(collections.add_subcommand("delete", "Delete a collection and its points")),
+      list_(collections.add_subcommand("deleted", "List the deleted collections that can be restored")),
       restore_(collections.add_subcommand("restore", "Restore a deleted collection")),
       purge_(collections.add_subcommand("purge", "Remove a deleted collection for good")) {
+  delete_->add_option("name", name_, "Name of the collection")->required();
+  delete_->add_flag("--purge", without_undo_, "Leave no copy that can be restored; its snapshots stay");
   for (auto* command : {restore_, purge_}) command->add_option("name", name_, "Name that it had")->required();
   restore_->add_option("--id", id_, "Which of several with that name (default: the last deleted)");
   restore_->add_option("--as", new_name_, "Restore it under this name");
   purge_->add_option("--id", id_, "Which of several with that name (default: all)");
-  for (auto* command : {list_, restore_, purge_}) command->fallthrough();
+  for (auto* command : {delete_, list_, restore_, purge_}) command->fallthrough();
 }
 
-bool deleted_collection_commands::parsed() const { return list_->parsed() || restore_->parsed() || purge_->parsed(); }
+bool deleted_collection_commands::parsed() const {
+  return delete_->parsed() || list_->parsed() || restore_->parsed() || purge_->parsed();
+}
 
 outcome<exit_code> deleted_collection_commands::run(command_context& context) const {
+  if (delete_->parsed()) return run_collections_delete(context, name_, without_undo_);
   // As from an unset shell variable: a purge would take it for all.
   if (id_.empty() && restore_->count("--id") + purge_->count("--id") > 0)
     return command_failure(exit_code::usage, "--id is empty; `wagglectl collections deleted` shows the ids");

@@ -1,5 +1,5 @@
 #pragma once
-// `wagglectl collections deleted|restore|purge`.
+// `wagglectl collections delete|deleted|restore|purge`.
 #include <string>
 
 #include "tools/wagglectl/commands.hpp"
@@ -28,8 +28,9 @@ class deleted_collection_commands {
   outcome<std::string> describe(command_context& context, bool only_newest) const;
   std::string target() const;
 
-  CLI::App *list_, *restore_, *purge_;
+  CLI::App *delete_, *list_, *restore_, *purge_;
   std::string name_, id_, new_name_;
+  bool without_undo_ = false;
 };
 
 }  // namespace waggle::ctl

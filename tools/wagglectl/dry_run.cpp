@@ -51,6 +51,7 @@ bool safe_in_dry_run(const CLI::App& command, const std::string& path) {
                                                           "collections create",
                                                           "collections delete",
                                                           "collections delete-snapshot",
+                                                          "collections fork",
                                                           "collections purge",
                                                           "collections reembed",
                                                           "collections restore",

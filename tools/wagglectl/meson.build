@@ -47,7 +47,7 @@ wagglectl_lib = static_library('wagglectl',
     'backup_schedule.cpp', 'backups.cpp', 'cli.cpp', 'cluster.cpp', 'cluster_backups.cpp', 'founding.cpp',
     'dry_run.cpp', 'duration_option.cpp', 'help.cpp', 'import_arguments.cpp', 'moves.cpp', 'node_names.cpp', 'point_commands.cpp',
     'decrypt.cpp', 'tenancy.cpp', 'tenant_copies.cpp', 'graph/graph_commands.cpp', 'accounts.cpp', 'tenant_arguments.cpp', 'upgrade.cpp',
-    'number_options.cpp', 'reembed_command.cpp', 'deleted_collections.cpp', 'tenant_billing.cpp', 'tenant_names.cpp', 'usage_command.cpp']),
+    'number_options.cpp', 'reembed_command.cpp', 'deleted_collections.cpp', 'fork_command.cpp', 'tenant_billing.cpp', 'tenant_names.cpp', 'usage_command.cpp']),
   custom_target(kwargs: core_unit, output: 'shared_with_node.unity.cpp', input: ['completion.cpp', 'unlock.cpp']),
   custom_target(kwargs: async_unit, output: 'http_client.unity.cpp', input: ['http_client.cpp']),
   custom_target(kwargs: core_unit, output: 'import.unity.cpp', input: [

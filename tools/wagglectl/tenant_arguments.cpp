@@ -66,9 +66,9 @@ constexpr auto tenant_arguments = std::to_array<tenant_argument>({
 
 /// These know nothing of tenants: their `--tenant` goes into a header of each request.
 constexpr auto acting_commands = std::to_array<std::string_view>(
-    {"collections create", "collections delete", "collections deleted", "collections purge", "collections reembed",
-     "collections restore", "collections show", "import", "keys list", "keys revoke", "keys rotate", "mcp", "query",
-     "upsert"});
+    {"collections create", "collections delete", "collections deleted", "collections fork", "collections purge",
+     "collections reembed", "collections restore", "collections show", "import", "keys list", "keys revoke",
+     "keys rotate", "mcp", "query", "upsert"});
 
 CLI::App& command_at(CLI::App& app, std::string_view path) {
   const auto space = path.find(' ');

@@ -77,6 +77,8 @@ class Flood:
             return [Request("DELETE", "/collections/docs")]
         if self.function == "delete_collection":
             return [creation("docs"), upsert(size)]
+        if self.function == "fork_collection":
+            return [Request("DELETE", "/collections/staging")]
         if self.name.endswith("/rename"):
             return [Request("POST", "/collections/papers/rename", '{"new_name":"docs"}')]
         if self.name.endswith(("/index/{id}", "/DeleteFieldIndex")):

@@ -25,6 +25,8 @@ database::reply<void> database::finish_snapshot_task(call_context& scope, const 
   const std::uint64_t steps_per_flush = bounded ? 128 : 16;
   const auto reader = co_await open_as_is(scope, name, false);
   if (!reader) co_return reader.error();
+  // A fork mostly writes no vectors, and many small files would have to be compacted.
+  const bool flushes = !node_.kv.has_tenant_databases() && !(*reader)->record().is_unfinished_fork();
   for (std::uint64_t step = 1; scope.deadline_ms() > spare_ms;) {
     pause_keeping_pages();
     auto command = std::make_shared<write_command>();
@@ -39,7 +41,7 @@ database::reply<void> database::finish_snapshot_task(call_context& scope, const 
     if (done->code != ec::ok) co_return refusal_of(*done);
     // A lower number means no committed task, or a later one.
     if (done->items.empty() || done->items.front().seq.value < step) co_return result<void>();
-    if (done->items.front().created && step % steps_per_flush == 0 && !node_.kv.has_tenant_databases()) {
+    if (done->items.front().created && step % steps_per_flush == 0 && flushes) {
       // Steps write faster than the store flushes, and would fill all its memtables. A failed store refuses the next
       // step.
       auto flushing = [&kv = node_.kv] { return kv.flush_memtables(); };

@@ -352,7 +352,7 @@ database::reply<write_outcome> database::write(call_context& scope, std::string 
 database::reply<write_outcome> database::submit(call_context& scope, std::string name, std::shared_ptr<write_command> command) {
   if (std::ranges::any_of(command->ops, holds_one_of<create_snapshot_op, restore_snapshot_op>))
     return submit_snapshot(scope, std::move(name), std::move(command));
-  if (std::ranges::any_of(command->ops, holds_one_of<filter_write_op, copy_points_op, fork_collection_op, delete_collection_op>))
+  if (std::ranges::any_of(command->ops, holds_one_of<filter_write_op, copy_points_op, fork_collection_op, delete_collection_op, rename_collection_op>))
     return submit_when_free(scope, std::move(name), std::move(command));
   if (spread_ && name == graph_collection_name && command->limits.bytes)
     if (const auto account = node_.accounts.find(scope.who().tenant()); account && account->annexes != 0)

@@ -3,6 +3,7 @@
 #include "actors/client/database.hpp"
 #include "actors/client/refusal.hpp"
 #include "actors/data/collection_reader.hpp"
+#include "actors/data/shard_loader.hpp"
 #include "actors/protocol/services.hpp"
 #include "actors/protocol/write_command.hpp"
 #include "actors/runtime/spare_memory.hpp"
@@ -69,9 +70,17 @@ database::reply<write_outcome> database::submit_when_free(call_context& scope, s
     }
     if (fork && done->code == ec::ok) {
       const auto finished = co_await finish_snapshot_task(scope, fork->new_name, 0);
+      if (!finished && finished.error().code != ec::collection_not_found) co_return finished.error();
       // The fork of an earlier attempt may have been renamed or deleted since.
-      if (!finished && (!done->repeated || finished.error().code != ec::collection_not_found))
-        co_return finished.error();
+      if (!finished && !done->repeated)
+        co_return failure(ec::conflict, "Another request has deleted or renamed the fork '" + fork->new_name + "'");
+      // Only a loaded collection builds what its source had not sealed.
+      auto unsealed = [this, &done]() -> result<std::uint64_t> {
+        return unsealed_points(node_, *done->collection, done->inserted);
+      };
+      const auto rows = co_await run_blocking(rt_, unsealed);
+      const collection_summary made{*done->collection};
+      if (finished && rows && *rows >= limits::graph_rows_min) co_await resume_builds(scope, made);
     }
     if (!busy || scope.deadline_ms() <= 2 * busy_collection_pause.count()) co_return done;
     co_await sleep_for(busy_collection_pause);

@@ -25,7 +25,8 @@ reply<void> ask_adviser_about_fork(context& c, const std::string& source, const 
 }  // namespace
 
 reply<write_outcome> fork_collection(context& c, std::string source, std::string new_name) {
-  if (const auto may = c.scope.may_use(new_name); !may) co_return may.error();
+  if (!c.scope.may_use(new_name))
+    co_return failure(ec::forbidden, "The key's scopes do not let it manage a collection '" + new_name + "'");
   if (!format_gate::allows(format_gate::release_0_4)) co_return format_gate::not_finalized("A fork");
   if (c.checks.adviser() != nullptr) {
     const auto may = co_await ask_adviser_about_fork(c, source, new_name);

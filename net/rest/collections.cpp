@@ -110,7 +110,8 @@ answer delete_collection(handler_context& c) {
   json_writer w(out);
   w.begin_object().member("message", "Collection '" + name + "' deleted").member("success", true);
   w.member("vectors_deleted", done->deleted).member("bytes_freed", done->bytes_freed);
-  w.member("restorable_seconds", purge ? 0 : ops::restorable_ms(c) / 1000).end_object();
+  const bool is_final = purge || (done->collection && done->collection->is_unfinished_fork());
+  w.member("restorable_seconds", is_final ? 0 : ops::restorable_ms(c) / 1000).end_object();
   co_return json_response(std::move(out));
 }
 

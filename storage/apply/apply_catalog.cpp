@@ -82,6 +82,7 @@ result<void> state_machine::runner::operator()(const update_collection_op& op) {
 }
 
 result<void> state_machine::runner::operator()(const rename_collection_op& op) {
+  if (collection_->is_unfinished_fork()) return refuse_as_busy();  // its request finds it by name
   bool taken = false;
   if (auto read = name_taken(op.new_name, taken); !read) return read;
   if (taken) return refuse(ec::collection_already_exists);

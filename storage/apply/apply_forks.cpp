@@ -30,7 +30,7 @@ result<void> state_machine::runner::operator()(const fork_collection_op& op) {
     return refuse(ec::conflict, "A distributed collection cannot be forked; restore a backup of it under a new name");
   bool taken = false;
   if (auto read = name_taken(op.new_name, taken); !read) return read;
-  if (taken) return refuse(ec::collection_already_exists, "Collection '" + op.new_name + "' already exists");
+  if (taken) return refuse(ec::collection_already_exists, "A collection or alias '" + op.new_name + "' already exists");
   if (collection_->offloaded()) return refuse_as_offloaded();
   if (collection_->task) return refuse_as_busy();
   if (!may_have_another_collection()) return {};

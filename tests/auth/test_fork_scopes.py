@@ -10,6 +10,6 @@ def test_a_key_forks_within_its_scopes(world):
     client = world.key_client(permissions=["READ_WRITE"], scopes=scopes)
     assert client.post("/collections/secret/fork", {"new_name": "free"}).status == 404
     assert client.post("/collections/readable/fork", {"new_name": "free"}).status == 403
-    assert client.post("/collections/mine/fork", {"new_name": "other"}).status in (403, 404)
+    assert client.post("/collections/mine/fork", {"new_name": "other"}).status == 403
     client.ok("POST", "/collections/mine/fork", {"new_name": "free"})
     assert len(root.ok("GET", "/collections")["collections"]) == 4

@@ -91,5 +91,7 @@ def test_wagglectl_forks(world):
     fill(client)
     assert b"would fork 'docs' with 30" in ctl_ok("collections", "fork", "docs", "a", "--dry-run", **as_acme)
     assert b"forked 'docs' with 30 vectors as 'a'" in ctl_ok("collections", "fork", "docs", "a", **as_acme)
-    assert b"already exists" in ctl("collections", "fork", "docs", "a", **as_acme).stderr
+    for options in ([], ["--dry-run"]):
+        assert b"already exists" in ctl("collections", "fork", "docs", "a", *options, **as_acme).stderr
+        assert ctl("collections", "fork", "docs", "a/b", *options, **as_acme).returncode == 2
     assert json.loads(ctl_ok("collections", "fork", "a", "b", "--output", "json", **as_acme))["collection"] == "b"

@@ -113,13 +113,40 @@ def test_a_fork_is_scrubbed_backed_up_repaired_and_rebuilt_like_any_collection(n
     check(node.start().client(), rows)
 
 
-@pytest.mark.parametrize("crashes", [False, True])
-def test_a_fork_under_writes_is_of_one_moment(node, crashes):
-    client = node.client()
+def fill_for_many_steps(client):
     client.ok("POST", "/collections", {"name": "docs", "dimension": 2, "sharding": {"shard_count": 2}})
     for first in range(0, 12_000, 3000):
         points = [{"id": f"p{n:05}", "vector": [1, n], "payload": {}} for n in range(first, first + 3000)]
         client.ok("POST", "/collections/docs/points", {"points": points})
+
+
+def test_a_fork_indexes_what_its_source_had_not_without_a_search(node):
+    client = node.client()
+    fill_for_many_steps(client)
+    client.ok("POST", FORK, {"new_name": "fork"})
+    client.ok("DELETE", "/collections/docs?purge=true")
+    Cluster.wait_until(lambda: list(node.data_dir.glob(f"{TENANT}/*2/*/*-m16-*.segment")))
+
+
+def test_a_running_fork_is_cancelled_by_its_deletion_or_else_kept(node):
+    client = node.client()
+    fill_for_many_steps(client)
+    with ThreadPoolExecutor(1) as pool:
+        forking = pool.submit(node.client().post, FORK, {"new_name": "fork"})
+        while (deleted := client.delete("/collections/fork")).status == 404:
+            pass
+    restored = client.post("/deleted_collections/fork/restore")
+    if deleted.json()["restorable_seconds"] == 0:
+        assert (forking.result().status, restored.status) == (409, 404)
+    else:
+        assert restored.json()["vector_count"] == 12_000
+    client.ok("POST", FORK, {"new_name": "again"})
+
+
+@pytest.mark.parametrize("crashes", [False, True])
+def test_a_fork_under_writes_is_of_one_moment(node, crashes):
+    client = node.client()
+    fill_for_many_steps(client)
     ids, acknowledged, forked = [f"p{n:05}" for n in range(0, 12_000, 600)], [0], {}
 
     def write_round(writer, number):

@@ -216,6 +216,7 @@ TEST_CASE("forks: the source stays until its fork is whole, and deleting the for
   CHECK(w.run(aside, take_place_op{"docs", true}).code == ec::not_ready);
   CHECK(w.run(w.docs, fork_collection_op{"second"}).code == ec::not_ready);
   CHECK(w.run(fork, fork_collection_op{"second"}).code == ec::not_ready);
+  CHECK(w.run(fork, rename_collection_op{"other"}).code == ec::not_ready);
   CHECK(w.run(fork, delete_collection_op{.keep_ms = 5000}).code == ec::ok);
   CHECK(w.run(w.docs, upsert({fork_world::row(fork_world::rows - 1, 0)})).updated == 1);
   CHECK((w.contents(fork).empty() && w.billed() == size));

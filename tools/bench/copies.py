@@ -1,7 +1,7 @@
 """What it costs to copy a collection, against its import.
 
-BENCH_ROWS chunks of BENCH_DIMENSION dimensions, in the files of BENCH_FILES (plain, encrypted). BENCH_COPIES names the
-copies to make. BENCH_BASE names another build directory to measure in the same run; it makes no forks.
+BENCH_ROWS chunks of BENCH_DIMENSION dimensions, in the files of BENCH_FILES (plain, encrypted). BENCH_BASE names
+another build directory to measure in the same run; it makes no forks.
 """
 
 import json
@@ -31,6 +31,7 @@ def fork(node: Any) -> str:
 
 
 def clone(node: Any) -> str:
+    node.call("POST", "/collections", {"name": "other"}, headers=acting(2))  # The target has to be known.
     body = {"migration_type": "clone", "target_tenant_id": tenant(2)}
     path = f"/hub/tenant/{tenant(1)}/migrate"
     while (told := json.loads(node.call("POST", path, body, raw=True, headers=OPERATOR))).get("status_code") == 504:
@@ -42,7 +43,8 @@ def clone(node: Any) -> str:
     return "c"
 
 
-COPIES: dict[str, Callable[[Any], str]] = {"fork": fork, "clone": clone}
+# In this order, or the clone would copy the fork, too.
+COPIES: dict[str, Callable[[Any], str]] = {"clone": clone, "fork": fork}
 
 
 def written_bytes(node: Any) -> int:
@@ -85,14 +87,13 @@ def main() -> None:
         seal(node, "c")
         return "c"
 
-    wanted = {name: COPIES[name] for name in os.environ.get("BENCH_COPIES", ",".join(COPIES)).split(",")}
     with harness.mock_hub("--service-key", ENVIRONMENT["HIVEHUB_SERVICE_API_KEY"]) as (hub, _):
         given = SETTINGS | {"hub.api_url": hub, "tenancy.idle_hibernate_seconds": 3600}
         settings = [f"{key}={value}" for key, value in given.items()]
         for name, build in builds.items():
             for files in FILES:
-                with node_of(build, files, *settings, environment=ENVIRONMENT) as node:
-                    for step, make in ({"import": load} | wanted).items():
+                with node_of(build, files, *settings, environment=ENVIRONMENT, headers=OPERATOR) as node:
+                    for step, make in ({"import": load} | COPIES).items():
                         node.headers = acting(1)
                         if name == "this" or step != "fork":
                             report.row(build=name, files=files, step=step, **measure(node, make, queries, nearest))

@@ -23,7 +23,9 @@ def test_it_has_the_settings_and_points_but_no_aliases_or_snapshots(world):
     fill(client)
     client.ok("POST", "/collections/docs/ttl", {"ttl_secs": 3600})
     client.ok("PUT", "/qdrant/collections/docs/index", {"field_name": "kind", "field_schema": "keyword"})
-    client.ok("POST", "/collections/docs/points", {"points": [{"id": "a", "vector": [1] * 32, "payload": {"kind": "x"}}]})
+    client.ok(
+        "POST", "/collections/docs/points", {"points": [{"id": "a", "vector": [1] * 32, "payload": {"kind": "x"}}]}
+    )
     alias = {"create_alias": {"collection_name": "docs", "alias_name": "live"}}
     client.ok("POST", "/qdrant/collections/aliases", {"actions": [alias]})
     _, points, size = used(client)

@@ -38,10 +38,6 @@ struct delete_collection_op {
 struct rename_collection_op {
   std::string new_name;
 };
-/// Makes a collection with the settings and points of the entry's. Steps of snapshot_task_op fill it (ADR 0142).
-struct fork_collection_op {
-  std::string new_name;
-};
 /// The entry's collection takes the name, aliases and UUID of another one, which is deleted. CONFLICT during a task.
 struct replace_collection_op {
   std::string name;

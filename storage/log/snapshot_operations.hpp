@@ -55,6 +55,11 @@ struct snapshot_task_op {
   std::vector<restored_size> sizes{};  ///< by shard. In a step, one that lowers its limits of points and bytes
 };
 
+/// Makes a collection with the settings and points of the entry's. Steps of snapshot_task_op fill it (ADR 0142).
+struct fork_collection_op {
+  std::string new_name;
+};
+
 /// A write that is too large for one entry (ADR 0069, 0119). After its commit, steps of snapshot_task_op change the
 /// points.
 struct filter_write_op {

@@ -137,6 +137,7 @@ RESTRICTED = {
     r"of_verified_owner": (["storage/apply/",  # the state machine and recovery
                             "actors/tenancy/tenant_state.cpp",  # a tenant's actor loads its own catalog
                             "actors/data/shard_loader.cpp",  # a shard's actor loads its own rows
+                            "actors/replication/fork_files.cpp",  # in the apply job, with the state machine's record
                             "actors/data/collection_reader.hpp"],  # the tenant's actor has verified the record
                            "get a tenant_context from the request or from tenant_grants"),
     r"\bshard_view\b": (["storage/", "actors/"], "call an operation of actors/operations"),

@@ -5,10 +5,10 @@
 #include "actors/backup/graph_source.hpp"
 #include "actors/backup/whole_view.hpp"
 #include "actors/transfer/long_steps.hpp"
-#include "actors/transfer/points_digest.hpp"
 #include "actors/transfer/source_removal.hpp"
 #include "actors/transfer/stored_collection.hpp"
 #include "storage/apply/records.hpp"
+#include "storage/backup/archive_writer.hpp"
 
 namespace waggle {
 namespace {
@@ -18,7 +18,7 @@ constexpr std::uint64_t hashed_at_once = 10'000;  ///< others' long work waits f
 constexpr int copies_max = 5;                      ///< of a collection that is written to meanwhile
 
 /// The next points, hashed as they go by. None: that was all.
-result<std::vector<point>> next_page(point_cursor& points, points_digest& hash) {
+result<std::vector<point>> next_page(point_cursor& points, content_digest& hash) {
   std::vector<point> page;
   for (std::size_t bytes = 0; bytes < copy_page_bytes && page.size() < copy_page_points;) {
     const auto p = points.next();
@@ -38,7 +38,7 @@ bool is_about_the_node(ec code) {
 }
 
 collection_copier::reply<collection_copier::content> collection_copier::hash(point_cursor& points) {
-  points_digest so_far;
+  content_digest so_far;
   while (true) {
     auto some = [&points, &so_far]() -> result<bool> {
       for (const auto upto = so_far.points() + hashed_at_once; so_far.points() < upto;) {
@@ -59,7 +59,7 @@ collection_copier::reply<collection_copier::content> collection_copier::hash(poi
 }
 
 collection_copier::reply<collection_copier::content> collection_copier::fill(point_cursor& points, const collection_record& aside, const employer& by) {
-  points_digest so_far;
+  content_digest so_far;
   while (true) {
     if (const auto may = by.may_go_on(); !may) co_return may.error();
     auto read = [&points, &so_far] { return next_page(points, so_far); };

@@ -5,6 +5,7 @@
 
 #include "actors/data/disk_mode.hpp"
 #include "actors/data/live_rows.hpp"
+#include "actors/data/update_scan.hpp"
 #include "actors/data/view_cell.hpp"
 #include "base/codec.hpp"
 #include "base/time_slice.hpp"
@@ -12,6 +13,7 @@
 #include "storage/kv/kv_store.hpp"
 #include "storage/schema/collection_schema.hpp"
 #include "storage/seal/guard.hpp"
+#include "storage/segment/row_equality.hpp"
 #include "storage/segment/segment_file.hpp"
 #include "storage/segment/segment_verify.hpp"
 #include "storage/shard/seal_policy.hpp"
@@ -34,9 +36,7 @@ std::string fetched_name(std::string name) {
 }
 
 bool has_same_values(const row_fields& a, const row_fields& b) {
-  return a.id == b.id && a.integer_id == b.integer_id && a.payload == b.payload &&
-         std::ranges::equal(a.vector, b.vector) && std::ranges::equal(a.sparse.indices, b.sparse.indices) &&
-         std::ranges::equal(a.sparse.values, b.sparse.values) && a.vectors.copy_named() == b.vectors.copy_named();
+  return a.payload == b.payload && have_same_id_and_vectors(a, b);
 }
 
 bool view_holds_row(const shard_view& view, const row_fields& wanted) {
@@ -279,25 +279,28 @@ result<void> segment_fetch::take_chunk(std::string_view chunk, const std::atomic
                            encoding_of(c.quantization).value_or(encoding::none), c.vectors.named, blocks_);
   if (!file) return file.error();
   if ((*file)->header().range != wanted.local.range) return corrupt_segment("header", "range differs from the offer");
-  if (auto same = compare(**file, cancel); !same) return same;
+  const auto live = compare(**file, cancel);
+  if (!live) return live.error();
+  may_have_updates_ |= (*file)->rows() - *live >= update_scan::updates_min((*file)->rows(), {});
   verified = std::move(*file);
   ++next_;
   return {};
 }
 
 /// Every row that is live here must be in the file with the same values. A load marks the file's other rows as deleted.
-result<void> segment_fetch::compare(const segment& file, const std::atomic<bool>& cancel) const {
+result<std::size_t> segment_fetch::compare(const segment& file, const std::atomic<bool>& cancel) const {
   const auto at = shard_.kv.snapshot(shard_.key.owner);
   if (const auto stored = local_state(at.get()); !stored) return stored.error();
   const auto loaded = cell();
   const auto view = loaded ? loaded->view() : nullptr;
   const auto seqs = file.seqs();
-  std::size_t next = 0;
+  std::size_t next = 0, live = 0;
   const auto check = [&](seq_no seq, std::string_view id) -> result<void> {
     if (cancel) return failure(ec::shutting_down);
     end_slice_if_over();
     while (next < seqs.size() && seqs[next] < seq.value) ++next;
     const bool present = next < seqs.size() && seqs[next] == seq.value;
+    live += present ? 1 : 0;
     // A loaded shard's rows came from the store, and are much cheaper to read.
     if (present && view && view_holds_row(*view, file.row(next))) return {};
     const auto stored = read_live_row(shard_.kv, shard_.keys, shard_.key, seq, id, at.get());
@@ -318,7 +321,7 @@ result<void> segment_fetch::compare(const segment& file, const std::atomic<bool>
     for (const auto& part : view->parts())
       if (const auto* read = part.rows->file()) read->let_go();
   if (!scanned) return scanned.error();
-  return outcome;
+  return outcome ? result<std::size_t>(live) : outcome.error();
 }
 
 result<void> segment_fetch::commit() {
@@ -327,8 +330,10 @@ result<void> segment_fetch::commit() {
   for (std::size_t i = 0; i < next_; ++i) segments.push_back(offer_[i].local);
   const auto end = segments.empty() ? seq_no() : segments.back().range.last;
   const auto replaced_to = next_ == offer_.size() ? complete_to_ : end;
+  // The leader builds no file for updated rows (ADR 0143), so a load has to find them instead of their spills.
   for (const auto& own : before_)
-    if (own.range.first > end && own.range.last > replaced_to) segments.push_back(own);
+    if (own.range.first > end && own.range.last > replaced_to && !(may_have_updates_ && is_spill(own.file)))
+      segments.push_back(own);
   if (segments == before_ && received_.empty()) return {};
 
   const auto locked = shard_.registry.lock_files(shard_.key, std::chrono::seconds(1));

@@ -54,7 +54,8 @@ class segment_fetch {
   result<bool> take_offer(std::string_view offer);
   result<void> reserve(const collection_record& record, const shard_counters& own_size);
   result<void> take_chunk(std::string_view chunk, const std::atomic<bool>& cancel);
-  result<void> compare(const segment& file, const std::atomic<bool>& cancel) const;
+  /// Returns how many of its rows are live.
+  result<std::size_t> compare(const segment& file, const std::atomic<bool>& cancel) const;
   /// Records the files before `next_`.
   result<void> commit();
   /// The local state, if it has reached the offer's and no build is running.
@@ -67,8 +68,9 @@ class segment_fetch {
   const std::shared_ptr<block_cache> blocks_;
   memory_charge charge_;
   bool has_offer_ = false;
-  seq_no as_of_;        ///< of the leader's store
-  seq_no complete_to_;  ///< the offered files hold every live row up to here
+  bool may_have_updates_ = false;  ///< so many of the received rows are dead that they may have newer payloads
+  seq_no as_of_;                   ///< of the leader's store
+  seq_no complete_to_;             ///< the offered files hold every live row up to here
   std::int64_t leader_ms_ = 0;
   std::vector<offered_file> offer_;
   std::vector<segment_ref> before_;

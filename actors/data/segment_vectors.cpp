@@ -16,15 +16,16 @@
 namespace waggle {
 namespace {
 
-/// A segment file's name begins with its range of seqs.
-bool name_covers(std::string_view name, seq_no row) {
+/// A segment file's name begins with its range of seqs. Those of its payload file come later.
+bool may_hold_row(const std::filesystem::path& file, seq_no row) {
   constexpr std::size_t digits = 16;
+  const auto name = file.filename().string();
   if (name.size() <= 2 * digits) return false;
   std::uint64_t first = 0, last = 0;
   const auto from = name.substr(0, digits), to = name.substr(digits + 1, digits);
   std::from_chars(from.data(), from.data() + from.size(), first, 16);
   std::from_chars(to.data(), to.data() + to.size(), last, 16);
-  return first <= row.value && row.value <= last;
+  return first <= row.value && (row.value <= last || row <= last_updated_version(file));
 }
 
 class segment_vectors final : public vector_source {
@@ -44,8 +45,7 @@ class segment_vectors final : public vector_source {
     for (int pass = 0; pass < 2; ++pass) {
       std::error_code failed, missing;
       for (std::filesystem::directory_iterator it(directory, failed), end; !failed && it != end; it.increment(failed))
-        if (name_covers(it->path().filename().string(), record->seq) &&
-            !std::filesystem::equivalent(it->path(), link, missing) &&
+        if (may_hold_row(it->path(), record->seq) && !std::filesystem::equivalent(it->path(), link, missing) &&
             read_from(it->path().string(), shard, record->seq, extent, to))
           return true;
     }

@@ -117,10 +117,10 @@ void shard_builder::report(const finished_build& build) const {
   }
   if (!build.outcome->carried) return;
   if (const auto& rows = *build.outcome->carried; rows)
-    log_event(log_level::info, "shard", "a segment was built on the graph of a backup",
+    log_event(log_level::info, "shard", "a segment was built on the graph of a backup or clone",
               {{"tenant", to_string(key_.owner)}, {"collection", to_string(key_.collection)}, {"rows", *rows}});
   else
-    log_event(log_level::warn, "shard", "the graph of a backup was of no use; its rows were linked anew",
+    log_event(log_level::warn, "shard", "the graph of a backup or clone was of no use; its rows were linked anew",
               {{"tenant", to_string(key_.owner)},
                {"collection", to_string(key_.collection)},
                {"why", rows.error().log_text.empty() ? rows.error().message : rows.error().log_text}});

@@ -6,6 +6,7 @@
 
 #include "actors/data/live_rows.hpp"
 #include "actors/data/segment_vectors.hpp"
+#include "actors/data/update_scan.hpp"
 #include "actors/runtime/spare_memory.hpp"
 #include "base/log.hpp"
 #include "storage/apply/records.hpp"
@@ -110,7 +111,7 @@ void take_carried_graph(const kv_store& kv, const tenant_keyspace& keys, shard_c
 /// Those that are not in the manifest.
 void delete_files(const std::string& directory, const shard_manifest& manifest, bool keeps_checkpoints) {
   std::set<std::string> listed;
-  for (const auto& ref : manifest.segments) listed.insert({ref.file, index_file_of(ref.file)});
+  for (const auto& ref : manifest.segments) listed.insert({ref.file, index_file_of(ref.file), payload_file_of(ref.file)});
   std::error_code ignored;
   for (const auto& entry : std::filesystem::directory_iterator(directory, ignored)) {
     const auto name = entry.path().filename().string();
@@ -132,6 +133,8 @@ class shard_load {
       open_file(stored_.segments[next_file_++]);
     else if (covered_ < out.loaded_to)
       cover(seq_no(out.loaded_to.value + 1), out.loaded_to);
+    else if (!covering_.empty() || scan_)
+      scan_for_updates();
     else if (!gaps_.empty())
       out.status = read_gap();
     else
@@ -194,7 +197,17 @@ class shard_load {
   /// `shard_core::open` rejects the same files.
   void open_file(const segment_ref& ref) {
     const auto file = open(ref);
-    if (file && (*file)->header().range == ref.range && ref.range.first > covered_) cover(ref.range.first, ref.range.last);
+    if (!file || (*file)->header().range != ref.range || ref.range.first <= covered_) return;
+    cover(ref.range.first, ref.range.last);
+    covering_[ref.file] = *file;
+  }
+
+  void scan_for_updates() {
+    if (!scan_) scan_.emplace(kv_, snapshot_.get(), keys_, config_, stored_.counters.points, std::exchange(covering_, {}), gaps_);
+    if (scan_->step()) return;
+    gaps_ = scan_->gaps_left();
+    updates_ = std::move(scan_->found);
+    scan_.reset();
   }
 
   void cover(seq_no first, seq_no last) {
@@ -246,6 +259,7 @@ class shard_load {
       log_event(log_level::warn, "shard", "segment file failed verification; its points are read again",
                 {{"tenant", to_string(key.owner)}, {"collection", to_string(key.collection)}, {"file", r.ref.file},
                  {"why", r.why.log_text}});
+    if (auto laid = core.lay_over(std::move(updates_)); !laid) return laid;
     const auto held = core.last_seq();
     for (auto& part : unsealed_)
       if (auto added = add_rows(core, held, std::move(part)); !added) return added;
@@ -288,6 +302,9 @@ class shard_load {
   std::size_t next_file_ = 0;
   seq_no covered_;  ///< by files or by `gaps_`
   std::deque<seq_range> gaps_;
+  open_segments covering_;
+  std::optional<update_scan> scan_;
+  payload_updates updates_;
   std::vector<segment_ref> spills_;
   std::vector<unsealed_rows> unsealed_;
   std::uint64_t unsealed_bytes_ = 0;
@@ -367,7 +384,7 @@ result<std::uint64_t> rows_awaiting_build(const node_services& node, const colle
     const auto rows = ref.range.last.value - ref.range.first.value + 1;
     const bool outdated = rows >= bounds.graph_rows_min && ref.file.find("-m") != ref.file.npos && !ref.file.ends_with(segment_ending(of.config.hnsw));
     if (std::error_code ignored; outdated || !std::filesystem::exists(directory / ref.file, ignored)) waiting += rows;
-    sealed_to = std::max(sealed_to, ref.range.last.value);
+    sealed_to = std::max({sealed_to, ref.range.last.value, last_updated_version(directory / ref.file).value});
   }
   // Newer rows are built once they fill a segment. Deletes and overwritten rows have sequence numbers too, so the live ones are counted.
   const auto full = std::min<std::uint64_t>(bounds.seal_rows, bounds.seal_bytes / (counters.bytes / counters.points + 1) + 1);
@@ -460,7 +477,7 @@ recorded_manifest record_manifest(kv_store& kv, const manifest_update& update) {
   if (!out.status) return out;
   for (const auto& file : update.manifest.obsolete) {
     std::error_code ignored;
-    for (const auto& name : {file, index_file_of(file)}) std::filesystem::remove(std::filesystem::path(update.directory) / name, ignored);
+    for (const auto& name : {file, index_file_of(file), payload_file_of(file)}) std::filesystem::remove(std::filesystem::path(update.directory) / name, ignored);
     out.deleted.push_back(file);
   }
   return out;

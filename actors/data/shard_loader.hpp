@@ -20,7 +20,7 @@ struct loaded_shard {
 using config_fitter = std::function<void(shard_config&, const shard_counters&)>;
 
 /// Opens the recorded segments and completes them from the store as of now:
-///   manifest → files → rows of what is missing and of what is newer (by the change index) → tombstones.
+///   manifest → files → payload updates → rows of what is missing and of what is newer (by the change index) → tombstones.
 /// Rows that are in no file stay in memory up to `load_bytes`; more go to spill files.
 /// A file that does not hold is replaced by its points. Files on no list are deleted.
 /// It runs in turns on the blocking pool; from any thread. `files` are not opened again. `done` is called there, unless

@@ -52,11 +52,11 @@ std::uint64_t bytes_of_warming(const segment& file) {
 
 bool shard_memory::measure(memory_budget& budget, const view_cell& cell) {
   const auto view = cell.view();
-  std::uint64_t bytes = 0, rows = 0;
+  std::uint64_t bytes = 0, rows = 0, staying = 0;
   for (const auto& part : view->parts()) {
     if (part.rows->file()) continue;
-    bytes += part.rows->bytes().total();
-    rows += part.live;
+    (part.stays_in_memory ? staying : bytes) += part.rows->bytes().total();
+    rows += part.stays_in_memory ? 0 : part.live;
   }
   std::unique_lock hold(lock_);
   const bool first = !std::exchange(measured_, true);
@@ -66,6 +66,7 @@ bool shard_memory::measure(memory_budget& budget, const view_cell& cell) {
   }
   unsealed_.resize(bytes);
   unsealed_rows_ = rows;
+  staying_bytes_ = staying;
   hold.unlock();
   measure_indexes(cell);
   return first;
@@ -74,7 +75,7 @@ bool shard_memory::measure(memory_budget& budget, const view_cell& cell) {
 void shard_memory::measure_indexes(const view_cell& cell) {
   const std::lock_guard hold(lock_);  // before the view is taken, or an older one could be charged last
   const auto view = view_to_measure(cell);
-  std::uint64_t bytes = 0;
+  std::uint64_t bytes = staying_bytes_;
   for (const auto& part : view->parts())
     if (const auto* file = part.rows->file())
       bytes += part.rows->bytes().total() - file->evictable_bytes() + (file->is_cold() ? bytes_of_warming(*file) : 0);

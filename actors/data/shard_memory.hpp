@@ -44,6 +44,7 @@ class shard_memory {
   bool measured_ = false;
   memory_charge unsealed_, indexes_;
   std::uint64_t unsealed_rows_ = 0;
+  std::uint64_t staying_bytes_ = 0;  ///< of rows that no seal would free
 };
 
 /// An estimate of what a write adds to mutable segments; 0 if it writes no row.

@@ -440,6 +440,7 @@ class shard_state final : public shard_actor::base, public tenanted {
       return promise;
     }
     core_->freeze();
+    core_->rewrite_updates();
     schedule_.force();
     flushing_.push_back(promise);
     look();

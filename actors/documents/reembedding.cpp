@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "actors/data/collection_reader.hpp"
-#include "actors/documents/change_feed.hpp"
 #include "actors/documents/embedding_jobs.hpp"
 #include "actors/documents/replacement_plan.hpp"
 #include "actors/documents/replacement_settings.hpp"
@@ -12,6 +11,7 @@
 #include "actors/operations/write_support.hpp"
 #include "base/checksum.hpp"
 #include "base/crypto.hpp"
+#include "storage/apply/change_feed.hpp"
 #include "storage/apply/write_outcome.hpp"
 #include "storage/schema/notes_document.hpp"
 #include "storage/vector_codec.hpp"
@@ -162,6 +162,10 @@ class reembedding_run {
                                         "' would be lost; download those that you need, then delete them");
   }
 
+  static followed_collection followed(const collection_reader& reader) {
+    return {reader.store(), reader.keys(), reader.record().id};
+  }
+
   reply<void> place_feeds() {
     byte_reader cursor(cursor_);
     cursor.varint();
@@ -170,10 +174,8 @@ class reembedding_run {
     replacement_feed_ = change_feed::read(cursor, replacement_->record().config.shard_count);
     if (fits && cursor.done()) co_return result<void>();
     auto beginning = c_.db.read_disk(scope_, [this]() -> result<void> {
-      auto source = change_feed::begin(*source_), replacement = change_feed::begin(*replacement_);
-      if (!source || !replacement) return source ? replacement.error() : source.error();
-      source_feed_ = std::move(*source);
-      replacement_feed_ = std::move(*replacement);
+      if (auto begun = source_feed_.begin(followed(*source_)); !begun) return begun;
+      if (auto begun = replacement_feed_.begin(followed(*replacement_)); !begun) return begun;
       save_cursor();
       return {};
     });
@@ -194,7 +196,7 @@ class reembedding_run {
     constexpr std::size_t changes_max = 256, bytes_max = std::size_t{8} << 20;
     replacement_plan plan(*source_, *replacement_);
     auto planning = c_.db.read_disk(scope_, [&]() -> result<change_feed::page> {
-      auto page = feed.next(reader, changes_max);
+      auto page = feed.next(followed(reader), changes_max);
       if (!page && page.error().code == ec::precondition_failed) cursor_.clear();
       if (!page) return page;
       std::size_t taken = 0;

@@ -4,6 +4,7 @@
 #include "actors/offload/fetched_collection.hpp"
 #include "actors/offload/object_transfer.hpp"
 #include "base/crypto.hpp"
+#include "base/log.hpp"
 #include "storage/offload/object_plan.hpp"
 #include "storage/schema/collection_schema.hpp"
 #include "storage/segment/paged_copy.hpp"
@@ -19,14 +20,20 @@ object_id new_object_id() {
   return id;
 }
 
+failure files_have_changed() { return failure(ec::conflict, "The collection's files were merged meanwhile"); }
+
 /// It has no name, and goes with its reader.
 result<file_reader> copy_with_trailer(const node_services& node, const segment& file, const shard_config& config,
                                       const std::atomic<bool>& stop) {
   const auto directory = fetched_collection::new_directory(node, config.key.owner);
   const auto path = (directory / "paged").string();
   std::error_code ignored;
-  // A tenant's directory is not brought back.
-  for (const auto& one : {directory.parent_path(), directory}) std::filesystem::create_directory(one, ignored);
+  // A tenant's directory is not brought back. The parent may be removed while it is empty.
+  for (bool again = true; again;) {
+    std::filesystem::create_directory(directory.parent_path(), ignored);
+    again = !ignored && !std::filesystem::create_directory(directory, ignored) &&
+            ignored == std::errc::no_such_file_or_directory;
+  }
   const auto written = write_paged_copy(file, path, config.indexes, stop);
   auto reader = written ? file_reader::open(path) : written.error();
   std::filesystem::remove_all(directory, ignored);
@@ -37,6 +44,7 @@ result<file_reader> copy_with_trailer(const node_services& node, const segment& 
 
 struct offloader::object_content {
   /// Adds a shard as the snapshot has it. A file that does not open is left out, and its points become keys.
+  /// CONFLICT if a build has replaced one.
   result<void> add_shard(const node_services& node, const kv_snapshot* at, const tenant_keyspace& keys,
                          const shard_config& config, object_index& to, std::uint64_t& room,
                          const std::atomic<bool>& stop) {
@@ -52,11 +60,21 @@ struct offloader::object_content {
       auto reader = file_reader::open(path);
       auto file =
           open_segment(path, key, config.measure, config.dimension, config.vectors_as, config.spaces, config.blocks);
-      if (!reader || !file || (*file)->header().range != ref.range) continue;
+      if (!reader || !file) {
+        const auto now = read_stored_shard(node.kv, keys, key, nullptr);
+        if (now && std::ranges::count(now->segments, ref) == 0) return files_have_changed();
+        continue;
+      }
+      if ((*file)->header().range != ref.range) continue;
       if (!shard.files.empty() && ref.range.first <= shard.files.back().ref.range.last) continue;
-      result<file_reader> copy = is_paged && !(*file)->header().has_trailer
-                                     ? copy_with_trailer(node, **file, config, stop)
-                                     : failure(ec::not_found);
+      const bool lacks_trailer = is_paged && !(*file)->header().has_trailer;
+      auto copy = lacks_trailer ? copy_with_trailer(node, **file, config, stop) : failure(ec::not_found);
+      if (lacks_trailer && !copy) {
+        if (copy.error().code != ec::storage_full) return copy.error();
+        log_event(log_level::warn, "offload",
+                  "the disk is full, so a collection's first search will wait for all of it",
+                  {{"tenant", to_string(key.owner)}, {"collection", to_string(key.collection)}});
+      }
       auto& sent = copy ? *copy : *reader;
       auto opening = is_paged ? extents_read_by_opening(sent) : std::vector<file_extent>();
       if (!opening) return opening.error();
@@ -192,8 +210,10 @@ offload_reply<offloader::object_content> offloader::gather(tenant_context who, c
   auto charge = co_await reserve_memory(with_, *file_heap + 2 * std::min(room, which.counters.bytes));
   if (!charge) co_return charge.error();
   object_content content;
-  content.is_paged = which.counters.bytes >= in_place_bytes_min;
-  auto fill = [&]() -> result<void> {
+  auto fill = [&, room_at_first = room]() -> result<void> {
+    room = room_at_first;
+    content = {};
+    content.is_paged = which.counters.bytes >= in_place_bytes_min;
     const auto at = node.kv.snapshot(record.owner);
     if (!at) return failure(ec::tenant_unavailable);
     object_index index;
@@ -210,7 +230,10 @@ offload_reply<offloader::object_content> offloader::gather(tenant_context who, c
     content.bytes = content.index.size() + index.file_bytes();
     return {};
   };
-  const auto filled = co_await run_in(node.rt, work_class::backup, record.owner, fill);
+  constexpr int attempts_max = 3;
+  result<void> filled = files_have_changed();
+  for (int attempt = 0; attempt < attempts_max && !filled && filled.error().code == ec::conflict; ++attempt)
+    filled = co_await run_in(node.rt, work_class::backup, record.owner, fill);
   if (!filled) co_return filled.error();
   charge->resize(content.index.size());
   content.charge = std::move(*charge);

@@ -7,6 +7,7 @@
 #include "base/log.hpp"
 #include "storage/segment/index_file.hpp"
 #include "storage/segment/inherited_file.hpp"
+#include "storage/segment/payload_file.hpp"
 #include "storage/shard/manifest_codec.hpp"
 
 namespace waggle {
@@ -47,7 +48,8 @@ result<bool> link_shard_files(node_services& node, const shard_key& source, cons
     const auto name = inherited_name(file, source.collection);
     std::filesystem::create_hard_link(from / file, to / name, failed);
     if (failed) continue;
-    std::filesystem::create_hard_link(from / index_file_of(file), to / index_file_of(name), failed);
+    for (const auto beside : {index_file_of, payload_file_of})
+      std::filesystem::create_hard_link(from / beside(file), to / beside(name), failed);
     linked.push_back({name, range});
     if (auto copied = copy_tombstones(node.kv, at.get(), source, fork.collection, range, batch); !copied)
       return copied.error();

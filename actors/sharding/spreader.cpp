@@ -19,7 +19,8 @@ constexpr int hold_ms = 2000;
 std::int64_t in_time() { return steady_now_us() + step_us_max; }
 
 /// Of a collection at home, as its points are at one moment. It may have been renamed.
-result<change_page> read_changes(const kv_store& kv, const tenant_context& who, collection_record& of, change_cursor& cursor) {
+result<change_page> read_changes(const kv_store& kv, const tenant_context& who, collection_record& of,
+                                 change_cursor& cursor) {
   const auto at = kv.snapshot(of.owner);
   std::string bytes;
   const auto found = kv.get(kv_family::meta, tenant_keyspace(who).collection_record(of.id), bytes, at.get());
@@ -32,7 +33,9 @@ result<change_page> read_changes(const kv_store& kv, const tenant_context& who, 
 }
 }  // namespace
 
-boost::asio::awaitable<std::vector<result<shard_reply>>> spreader::call_shards(kind what, tenant_id owner, const spread_state& state, const spread_step* step) {
+boost::asio::awaitable<std::vector<result<shard_reply>>> spreader::call_shards(kind what, tenant_id owner,
+                                                                               const spread_state& state,
+                                                                               const spread_step* step) {
   std::vector<shard_call> calls;
   for (std::size_t s = 0; s < state.shards.size(); ++s) {
     auto& call = calls.emplace_back(call_to(what, owner, state, s));
@@ -48,9 +51,10 @@ spreader::reply<void> spreader::spread(tenant_context who, collection_record rec
   // Group 0 is on every node, and has what all of them wait for. Collections begin in different groups.
   spread_step begin{spread_step::kind::begin, record.id};
   const auto offset = std::hash<tenant_id>{}(record.owner) % 1'000'003 + record.id.value;
-  for (std::uint32_t s = 0; s < shards; ++s) begin.groups.emplace_back(static_cast<std::uint32_t>(1 + (offset + s) % (groups_.size() - 1)));
+  for (std::uint32_t s = 0; s < shards; ++s)
+    begin.groups.emplace_back(static_cast<std::uint32_t>(1 + (offset + s) % (groups_.size() - 1)));
   copying work{who, record, snapshot_copy(who, record, shards)};
-  work.cursor.shards.resize(record.config.shard_count);
+  work.cursor.feed = change_feed(record.config.shard_count);
   if (const auto measured = co_await measure(work); !measured) co_return measured;
   if (record.spread) {
     begin.what = spread_step::kind::reshard;
@@ -62,7 +66,8 @@ spreader::reply<void> spreader::spread(tenant_context who, collection_record rec
   work.state.first = collection_id(begun->items.at(0).seq.value);
   if (const auto made = co_await found_shards(work); !made) co_return made;
   if (const auto copied = co_await copy_snapshots(work); !copied) co_return copied;
-  // Each round has what was written during the one before. Writers that are faster than that are held now and then, and so fall behind.
+  // Each round has what was written during the one before. Writers that are faster than that are held now and then, and
+  // so fall behind.
   constexpr int rounds_max = 8;
   for (int round = 0; round < rounds_max; ++round) {
     const auto copied = co_await copy_changes(work, work.changes_max, work_class::maintenance);
@@ -89,7 +94,8 @@ spreader::reply<void> spreader::spread(tenant_context who, collection_record rec
 spreader::reply<void> spreader::measure(copying& work) {
   auto count = [&]() -> result<void> {
     if (!work.record.spread) {
-      const auto now = collection_reader(std::make_shared<const collection_record>(work.record), node_.kv, node_.time, {}).summary();
+      const auto now =
+          collection_reader(std::make_shared<const collection_record>(work.record), node_.kv, node_.time, {}).summary();
       if (!now) return now.error();
       work.last_version = now->counters.last_seq.value;
       work.changes_max = work.last_version + 1;
@@ -110,7 +116,8 @@ spreader::reply<void> spreader::measure(copying& work) {
   co_return co_await fence(work.record, spread_step::kind::fence, no_attempt, &work);
 }
 
-spreader::reply<void> spreader::fence(const collection_record& of, spread_step::kind what, collection_id attempt, const copying* work) {
+spreader::reply<void> spreader::fence(const collection_record& of, spread_step::kind what, collection_id attempt,
+                                      const copying* work) {
   std::vector<shard_call> calls;
   for (std::uint32_t s = 0; s < of.config.shard_count; ++s) {
     auto& call = calls.emplace_back(call_to(kind::step, of, s));
@@ -126,7 +133,8 @@ spreader::reply<void> spreader::fence(const collection_record& of, spread_step::
 spreader::reply<collection_record> spreader::current_record(const copying& work) {
   const auto current = [this, &work]() -> result<collection_record> {
     std::string bytes;
-    const auto there = node_.kv.get(kv_family::meta, tenant_keyspace(work.who).collection_record(work.record.id), bytes);
+    const auto there =
+        node_.kv.get(kv_family::meta, tenant_keyspace(work.who).collection_record(work.record.id), bytes);
     if (!there || !*there) return there ? failure(ec::collection_not_found) : there.error();
     return decode_collection(bytes);
   };
@@ -168,13 +176,15 @@ spreader::reply<std::size_t> spreader::copy_changes(copying& work, std::size_t m
   for (std::size_t changes = 0;;) {
     result<change_page> next = failure(ec::internal_error);
     const std::function<result<void>(const collection_store&)> read = [&](const collection_store& source) {
-      next = work.record.spread ? read_change_page(source, work.who, work.record, work.cursor) : read_changes(node_.kv, work.who, work.record, work.cursor);
+      next = work.record.spread ? read_change_page(source, work.who, work.record, work.cursor)
+                                : read_changes(node_.kv, work.who, work.record, work.cursor);
       return result<void>();
     };
     if (const auto ran = co_await read_source(work, where, read); !ran) co_return ran.error();
     if (!next) co_return next.error();
     auto split = split_write(std::move(next->command), static_cast<std::uint32_t>(work.state.shards.size()));
-    if (const auto written = co_await write_shards(work, std::move(split.parts), where); !written) co_return written.error();
+    if (const auto written = co_await write_shards(work, std::move(split.parts), where); !written)
+      co_return written.error();
     changes += next->changes;
     work.counted.reset();
     if (next->is_last) work.counted = next->counted;
@@ -215,7 +225,8 @@ spreader::reply<void> spreader::cut_over_shards(copying& work) {
     co_return unlocked;
   }
   // Writes that the last try held get their turn meanwhile.
-  if (const auto copied = co_await copy_changes(work, page_changes, work_class::read); !copied) co_return copied.error();
+  if (const auto copied = co_await copy_changes(work, page_changes, work_class::read); !copied)
+    co_return copied.error();
   auto& gate = writer_.gate();
   const auto closed = gate.close(work.record);
   auto draining = gate.released.wait([&] { return gate.is_drained(work.record); }, std::chrono::milliseconds(hold_ms));
@@ -224,7 +235,8 @@ spreader::reply<void> spreader::cut_over_shards(copying& work) {
   // One may have begun just before the gate closed. A refused fence would cost the whole copy.
   if (const auto idle = co_await fence(work.record, spread_step::kind::fence, no_attempt, &work); !idle) co_return idle;
   if (const auto same = co_await check_snapshots(work); !same) co_return same;
-  if (const auto copied = co_await copy_changes(work, held_changes_max, work_class::read); !copied) co_return copied.error();
+  if (const auto copied = co_await copy_changes(work, held_changes_max, work_class::read); !copied)
+    co_return copied.error();
   if (!work.counted) co_return failure(ec::conflict, "Too many changes remain to be copied");
   // The gate does not stop expiry, another leader, or a write that timed out.
   auto done = co_await fence(work.record, spread_step::kind::fence, work.state.first, &work);
@@ -240,7 +252,8 @@ spreader::reply<void> spreader::cut_over_shards(copying& work) {
 spreader::reply<void> spreader::switch_over(copying& work) {
   if (const auto same = co_await check_snapshots(work); !same) co_return same;
   if (const auto sent = co_await send_notes(work); !sent) co_return sent;
-  if (const auto copied = co_await copy_changes(work, held_changes_max, work_class::read); !copied) co_return copied.error();
+  if (const auto copied = co_await copy_changes(work, held_changes_max, work_class::read); !copied)
+    co_return copied.error();
   if (!work.counted) co_return failure(ec::conflict, "Too many changes remain to be copied");
   const auto replies = co_await call_shards(kind::look, work.record.owner, work.state, nullptr);
   if (const auto asked = unless_failed(replies); !asked) co_return asked;
@@ -255,7 +268,8 @@ spreader::reply<void> spreader::switch_over(copying& work) {
   }
   // Points expire in the new shards, too.
   const holding expected{source.points, source.bytes};
-  if (source.expiring == 0 && there != expected) co_return failure(ec::precondition_failed, "The points of the new shards differ from the source");
+  if (source.expiring == 0 && there != expected)
+    co_return failure(ec::precondition_failed, "The points of the new shards differ from the source");
   const auto done = co_await writer_.take_step(work.record.owner, std::move(step), in_time());
   co_return done ? result<void>() : done.error();
 }
@@ -263,14 +277,16 @@ spreader::reply<void> spreader::switch_over(copying& work) {
 spreader::reply<void> spreader::drop(tenant_id owner, spread_state state, const collection_record* fenced) {
   if (state.now == spread_state::phase::filling) {
     spread_step retire{spread_step::kind::retire, state.first};
-    if (const auto retired = co_await writer_.take_step(owner, std::move(retire), in_time()); !retired) co_return retired.error();
+    if (const auto retired = co_await writer_.take_step(owner, std::move(retire), in_time()); !retired)
+      co_return retired.error();
   }
   // Only now, when the attempt can no longer switch over.
   if (fenced)
     if (const auto lifted = co_await fence(*fenced, spread_step::kind::unfence, state.first); !lifted) co_return lifted;
   const spread_step drop{spread_step::kind::drop, {}};
   const auto replies = co_await call_shards(kind::step, owner, state, &drop);
-  if (const auto dropped = unless_failed(replies); !dropped || state.now == spread_state::phase::serving) co_return dropped;
+  if (const auto dropped = unless_failed(replies); !dropped || state.now == spread_state::phase::serving)
+    co_return dropped;
   spread_step forget{spread_step::kind::forget, state.first};
   const auto forgotten = co_await writer_.take_step(owner, std::move(forget), in_time());
   co_return forgotten || forgotten.error().code == ec::collection_not_found ? result<void>() : forgotten.error();

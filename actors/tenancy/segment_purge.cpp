@@ -8,6 +8,7 @@
 #include "actors/runtime/ask.hpp"
 #include "actors/runtime/jobs.hpp"
 #include "actors/tenancy/segment_scrub.hpp"
+#include "storage/segment/payload_file.hpp"
 #include "storage/shard/row_run.hpp"
 
 namespace waggle {
@@ -40,7 +41,8 @@ result<paths_by_collection> files_with_dead_rows(const node_services& node, cons
     for (const auto& ref : stored->segments) {
       const auto has_dead_rows = has_tombstone(node.kv, keys, shard, ref.range);
       if (!has_dead_rows) return has_dead_rows.error();
-      if (*has_dead_rows) found[*name].insert((shard_directory(node, shard) / ref.file).string());
+      const std::string path = shard_directory(node, shard) / ref.file;
+      if (*has_dead_rows || last_updated_version(path) != seq_no()) found[*name].insert(path);
     }
   }
   return found;

@@ -9,6 +9,7 @@
 #include "actors/data/view_cell.hpp"
 #include "base/uuid.hpp"
 #include "storage/segment/block_cache.hpp"
+#include "storage/segment/payload_file.hpp"
 #include "storage/segment/segment_verify.hpp"
 #include "storage/shard/view_damage.hpp"
 
@@ -29,7 +30,7 @@ bool is_still_needed(const node_services& node, const tenant_context& who, const
   const tenant_keyspace keys(who);
   const auto stored = read_stored_shard(node.kv, keys, shard, nullptr);
   if (!stored || std::ranges::count(stored->segments, ref) == 0) return false;
-  bool has_rows = false;
+  bool has_rows = last_updated_version(shard_directory(node, shard) / ref.file) != seq_no();
   const auto note = [&has_rows](seq_no, std::string_view) {
     has_rows = true;
     return false;
@@ -38,10 +39,19 @@ bool is_still_needed(const node_services& node, const tenant_context& who, const
   return (has_rows || !scanned) && name_of_local_collection(node, who, shard.collection).has_value();
 }
 
-void mark_if_loaded(const node_services& node, const shard_key& shard, const std::string& path) {
+std::shared_ptr<const shard_view> view_if_loaded(const node_services& node, const shard_key& shard) {
   for (const auto& [key, loaded] : node.loaded->list())
     if (const auto cell = key == shard ? loaded.lock() : nullptr)
-      if (const auto view = cell->view()) mark_file_damaged(*view, path);
+      if (auto view = cell->view()) return view;
+  return nullptr;
+}
+
+/// Damage makes the shard load again, and a load verifies the file by itself.
+result<void> scrub_payload_file(const shard_view& view, const std::string& segment_path, const read_pacer& pace) {
+  for (const auto& part : view.parts())
+    if (const auto* updates = part.rows->updates(); updates && part.rows->file()->mapping().path() == segment_path)
+      return updates->verify(pace);
+  return {};
 }
 }  // namespace
 
@@ -75,10 +85,13 @@ result<void> scrub_segments(const node_services& node, const tenant_context& who
       auto sound = verify_segment_file(path, shard, to.pace);
       const auto code = sound ? ec::ok : sound.error().code;
       if (code == ec::shutting_down) return sound;
+      if (const auto view = last_updated_version(path) != seq_no() ? view_if_loaded(node, shard) : nullptr)
+        if (auto done = scrub_payload_file(*view, path, to.pace); !done && done.error().code == ec::shutting_down)
+          return done;
       if (sound || !is_still_needed(node, who, shard, ref)) continue;
       if (code == ec::corrupt_data || code == ec::not_found) {
         if (node.blocks) node.blocks->suspect(path);
-        mark_if_loaded(node, shard, path);
+        if (const auto view = view_if_loaded(node, shard)) mark_file_damaged(*view, path);
         to.found({path, shard.owner, shard.collection, sound.error().log_text});
       } else {
         status = sound;

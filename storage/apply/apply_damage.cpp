@@ -11,7 +11,9 @@ namespace {
 /// Why the entry's request should fail; "" if it only preserves a loss, as history and copy on write do.
 std::string objection_to(const log_entry& entry, const write_overlay& written) {
   const auto& keys = written.references_since_mark();
-  if (const auto live = std::ranges::find_if(keys, is_point_key); live != keys.end())
+  const auto own = tenant_keyspace::of_verified_owner(entry.owner).collection_range(entry.collection).first;
+  const auto is_own_point = [&own](const std::string& key) { return is_point_key(key) && key.starts_with(own); };
+  if (const auto live = std::ranges::find_if(keys, is_own_point); live != keys.end())
     return "the vectors of point '" + std::string(tenant_keyspace::rest(*live)) +
            "' were lost to damage on disk; write the whole point again, delete it, or restore a backup";
   if (!keys.empty() && std::ranges::any_of(entry.parts.front().ops, holds_one_of<create_snapshot_op>))

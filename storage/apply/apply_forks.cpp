@@ -1,26 +1,18 @@
 // Forks (ADR 0142). The first entry names and bills the new collection, so no step can be refused. Steps copy the
 // source's records as they are stored, and so leave the vectors in its files.
 #include <algorithm>
-#include <map>
 #include <utility>
 
 #include "storage/apply/annex.hpp"
 #include "storage/apply/fork_writer.hpp"
 #include "storage/apply/runner.hpp"
 #include "storage/apply/step_page.hpp"
-#include "storage/kv/stored_references.hpp"
-#include "storage/kv/value_sharing.hpp"
 
 namespace waggle {
 namespace {
 // All replicas must cut the same steps: these numbers never change. The bytes include the vectors, because a replica
 // may have no file for them yet.
 constexpr holding fork_step_max{1024, 4U << 20};
-
-result<step_page> read_stored_page(const write_overlay& store, const std::string& prefix, const std::string& from) {
-  const stored_references unresolved;
-  return read_step_page(store, prefix, from, "", fork_step_max);
-}
 }  // namespace
 
 result<void> state_machine::runner::operator()(const fork_collection_op& op) {
@@ -71,36 +63,23 @@ result<void> state_machine::runner::operator()(const fork_collection_op& op) {
 result<std::string> state_machine::runner::fork_step(shard_id shard, const std::string& from) {
   const auto& task = *collection_->task;
   const auto theirs = keys_.point(task.partner, shard, ""), ours = keys_.point(collection_->id, shard, "");
-  auto page = read_stored_page(tx_.overlay, theirs, from);
+  auto page = read_stored_page(tx_.overlay, theirs, from, fork_step_max);
   if (!page) return page.error();
-  std::map<std::uint64_t, std::shared_ptr<const std::uint64_t>> loans{{value_reference::no_file, nullptr}};
-  const auto borrow = [&](std::uint64_t file) {
-    const auto [it, is_new] = loans.try_emplace(file);
-    if (is_new) {
-      it->second = value_sharing(machine_.kv_)
-                       .lend(theirs.substr(0, shard_prefix_bytes), file, ours.substr(0, shard_prefix_bytes));
-      tx_.loans.push_back(it->second);
-    }
-    return it->second.get();
-  };
   fork_writer writer(tx_.overlay, keys_, collection_->id, shard);
-  std::string whole;
   for (auto& [id, stored] : page->by_id) {
-    const auto reference = value_reference::decode(stored);
-    if (reference) reference->expand(whole);
-    const auto record = decode_point(id, reference ? whole : stored);
+    const unresolved_point one(stored);
+    const auto record = decode_point(id, one.whole);
     if (!record) return record.error();
     if (record->seq > task.last_seqs[shard.value]) continue;
     if (auto indexed = writer.index(*record); !indexed) return indexed.error();
-    if (!reference) {
-      writer.put(id, std::move(stored));
-    } else if (const auto* file = borrow(reference->file)) {
-      tx_.overlay.put_reference(ours + id, value_reference::encode(*file, reference->extents, whole));
-    } else {
-      auto resolved = tx_.overlay.get(kv_family::points, theirs + id);
-      if (!resolved || !*resolved) return resolved ? failure(ec::corrupt_data) : resolved.error();
-      writer.put(id, std::move(**resolved));
+    if (auto shared =
+            one.reference ? tx_.loans.refer(machine_.kv_, theirs, *one.reference, ours, one.whole) : std::nullopt) {
+      tx_.overlay.put_reference(ours + id, std::move(*shared));
+      continue;
     }
+    auto copy = one.reference ? read_resolved_point(tx_.overlay, theirs + id) : std::move(stored);
+    if (!copy) return copy.error();
+    writer.put(id, std::move(*copy));
   }
   tx_.has_task_step = true;
   return std::move(page->until);

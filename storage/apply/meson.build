@@ -10,11 +10,11 @@ apply_lib = static_library('waggle_apply',
     'apply_records.cpp', 'apply_residence.cpp', 'apply_snapshots.cpp', 'apply_spread.cpp', 'apply_usage.cpp', 'shard_writer.cpp', 'vector_rules.cpp',
     'apply_damage.cpp', 'spread.cpp', 'state_machine.cpp', 'change_trim.cpp', 'transaction.cpp', 'write_overlay.cpp']),
   custom_target(kwargs: core_unit, output: 'shard_history.unity.cpp', input: [
-    'apply_deletion.cpp', 'apply_forks.cpp', 'deleted_collection.cpp', 'fork_writer.cpp',
+    'apply_deletion.cpp', 'apply_forks.cpp', 'deleted_collection.cpp', 'file_loans.cpp', 'fork_writer.cpp',
     'apply_documents.cpp', 'apply_offload.cpp', 'apply_replacement.cpp', 'apply_shard_history.cpp', 'settings_changes.cpp',
     'shard_history.cpp', 'snapshot_handover.cpp', 'staged_chunks.cpp', 'tier_record.cpp']),
   custom_target(kwargs: core_unit, output: 'staged_writes.unity.cpp', input: [
-    'apply_staged_writes.cpp', 'staged_changes.cpp', 'staged_writer.cpp']),
+    'apply_staged_writes.cpp', 'change_feed.cpp', 'staged_changes.cpp', 'staged_writer.cpp']),
   custom_target(kwargs: core_unit, output: 'stores.unity.cpp', input: [
     'account.cpp', 'collection_store.cpp', 'graph_header.cpp', 'group_scan.cpp', 'history.cpp', 'history_reader.cpp', 'home_group.cpp',
     'keyspace.cpp', 'late_changes.cpp', 'layout.cpp', 'layout_convert.cpp', 'parents.cpp', 'reported.cpp', 'residence.cpp', 'stored_point.cpp',

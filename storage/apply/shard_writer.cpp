@@ -129,7 +129,8 @@ result<void> shard_writer::retire(const stored_point& old, seq_no at) {
   return count_parent(old.data.payload, -1);
 }
 
-void shard_writer::add_row(point&& p, const missing_vectors& missing) {
+void shard_writer::add_row(point&& p, const missing_vectors& missing, const stored_point* old) {
+  if (old && old->data.vector == p.vector && old->data.named == p.named) same_vectors_.push_back(p.id.str());
   const auto seq = counters_.last_seq;
   auto record = encode_stored_point(seq, p, missing);
   const bool whole = !record.starts_with(value_reference::version_1);
@@ -178,7 +179,7 @@ result<item_outcome> shard_writer::put(point&& p, write_outcome& out, const miss
   (after > before ? out.bytes_added : out.bytes_freed) += after > before ? after - before : before - after;
   ++(item.created ? out.inserted : out.updated);
   if (recorder_ != nullptr) record_put(*old ? &**old : nullptr, p);
-  add_row(std::move(p), missing);
+  add_row(std::move(p), missing, *old ? &**old : nullptr);
   return item;
 }
 
@@ -435,7 +436,7 @@ result<void> shard_writer::rewrite(const stored_point* old, stored_point* wanted
     if (old)
       if (auto done = retire(*old, seq); !done) return done;
     if (auto done = count_parent(wanted->data.payload, +1); !done) return done;
-    add_row(std::move(wanted->data), wanted->missing);
+    add_row(std::move(wanted->data), wanted->missing, old);
   } else if (old) {
     write_outcome counted_at_the_start;
     if (auto gone = remove(*old, counted_at_the_start); !gone) return gone.error();

@@ -78,6 +78,8 @@ class shard_writer {
   place mark() const { return {counters_, delta_.rows.size(), delta_.tombstones.size(), delta_.reload}; }
   void roll_back(const place& to);
 
+  /// Of the points that it has replaced without changing their vectors.
+  std::vector<std::string> take_ids_with_same_vectors() { return std::move(same_vectors_); }
   /// Writes the counters into the batch and hands over the delta. The writer is empty afterwards.
   shard_delta finish();
   const collection_record& collection() const { return *collection_; }
@@ -91,7 +93,8 @@ class shard_writer {
   result<item_outcome> put(point&& p, write_outcome& out, const missing_vectors& missing = {});
   result<seq_no> remove(const stored_point& old, write_outcome& out);
   result<void> count_parent(const std::string& payload, int change);
-  void add_row(point&& p, const missing_vectors& missing);
+  /// `old` is the version that it replaces, or null.
+  void add_row(point&& p, const missing_vectors& missing, const stored_point* old);
   /// Changes the store, but neither the size nor the delta. One of the two may be null; `wanted` is moved from.
   result<void> rewrite(const stored_point* old, stored_point* wanted);
   /// Takes the old version out of index and counters; the change at `at` replaces it.
@@ -112,6 +115,7 @@ class shard_writer {
   shard_counters counters_;
   shard_delta delta_;
   bool guessed_ = false;
+  std::vector<std::string> same_vectors_;
   std::map<std::string, std::string> ahead_;  ///< encoded points by id; `read` takes each once
 };
 

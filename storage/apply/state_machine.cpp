@@ -120,6 +120,7 @@ result<applied_batch> state_machine::apply(const std::vector<committed_entry>& e
   }
   for (auto& [key, writer] : tx.shards) {
     done.may_differ |= writer.has_guessed();
+    tx.loans.keep_references(kv_, tx.overlay, key, writer.take_ids_with_same_vectors());
     auto delta = writer.finish();
     done.shards.push_back(std::move(delta));
   }

@@ -4,9 +4,11 @@
 #include <string>
 
 #include "storage/apply/keyspace.hpp"
+#include "storage/apply/records.hpp"
 #include "storage/apply/stored_point.hpp"
 #include "storage/apply/tenant_record.hpp"
 #include "storage/apply/write_overlay.hpp"
+#include "storage/kv/stored_references.hpp"
 
 namespace waggle {
 
@@ -30,6 +32,36 @@ inline result<step_page> read_step_page(const write_overlay& store, const std::s
   const auto end = until.empty() ? tenant_keyspace::after_prefix(prefix) : prefix + until;
   if (auto scanned = store.scan_while(kv_family::points, prefix + from, end, add); !scanned) return scanned.error();
   return page;
+}
+
+/// The same points, but as they are stored: some may be references.
+inline result<step_page> read_stored_page(const write_overlay& store, const std::string& prefix,
+                                          const std::string& from, holding most) {
+  const stored_references unresolved;
+  return read_step_page(store, prefix, from, "", most);
+}
+
+/// One record of such a page.
+struct unresolved_point {
+  explicit unresolved_point(std::string_view stored) : reference(value_reference::decode(stored)) {
+    if (reference) reference->expand(expanded_);
+    whole = reference ? expanded_ : stored;
+  }
+  unresolved_point(const unresolved_point&) = delete;
+  unresolved_point& operator=(const unresolved_point&) = delete;
+
+  std::optional<value_reference> reference;
+  std::string_view whole;  ///< with zeros for what the reference stands for
+
+ private:
+  std::string expanded_;
+};
+
+/// Of a point that such a page has as a reference, where its file cannot be lent.
+inline result<std::string> read_resolved_point(const write_overlay& store, const std::string& key) {
+  auto resolved = store.get(kv_family::points, key);
+  if (!resolved || !*resolved) return resolved ? failure(ec::corrupt_data) : resolved.error();
+  return std::move(**resolved);
 }
 
 }  // namespace waggle

@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 
+#include "storage/apply/file_loans.hpp"
 #include "storage/apply/records.hpp"
 #include "storage/apply/shard_writer.hpp"
 #include "storage/apply/state_machine.hpp"
@@ -54,7 +55,7 @@ struct state_machine::transaction {
   group_totals totals;
   std::uint64_t written = 0;  ///< bytes of points, also by entries that were refused after all; they are in memory several times
   std::set<std::string> quarantined;  ///< shards that got a record with lost vectors
-  std::vector<std::shared_ptr<const void>> loans;  ///< of the files that a fork's new references name
+  file_loans loans;
   bool refused_for_damage = false;    ///< it ends the batch
   bool counted_reads = false;
   change_recorder* recorder = nullptr;  ///< of a rehearsal, whose batch is never written

@@ -23,6 +23,11 @@ result<std::optional<std::string>> write_overlay::get(kv_family family, const st
   return std::optional<std::string>(std::move(value));
 }
 
+const std::string* write_overlay::pending_point(std::string_view key) const {
+  const auto it = points_.find(key);
+  return it != points_.end() && it->second ? &*it->second : nullptr;
+}
+
 void write_overlay::change(kv_family family, std::string key, std::optional<std::string> value) {
   auto [it, fresh] = of(family).try_emplace(key);
   auto& undo = undo_.emplace_back(undone{family, std::move(key), std::nullopt});
@@ -32,7 +37,7 @@ void write_overlay::change(kv_family family, std::string key, std::optional<std:
 
 void write_overlay::put(kv_family family, std::string key, std::string value) {
   if (const auto lost = is_value_reference(family, key, value) ? value_reference::decode(value) : std::nullopt) {
-    if (!is_point_key(key)) value = lost->detached();  // only live points keep a linked file from being deleted
+    if (!is_point_key(key)) value = lost->detached();  // nothing has lent it the file
     references_.push_back(key);
   }
   change(family, std::move(key), std::move(value));

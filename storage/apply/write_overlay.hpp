@@ -26,6 +26,8 @@ class write_overlay {
   void put(kv_family family, std::string key, std::string value);
   /// A point record as a reference to vectors that are not lost. Nothing may read it before the batch is written.
   void put_reference(std::string key, std::string value) { change(kv_family::points, std::move(key), std::move(value)); }
+  /// What this batch puts there in the family `points`, or null.
+  const std::string* pending_point(std::string_view key) const;
   void erase(kv_family family, std::string key);
   void erase_range(kv_family family, const std::string& begin, const std::string& end);
   /// Keys in [begin, end) in order, as this batch would leave them. `visit` must not write to the overlay.

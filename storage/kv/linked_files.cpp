@@ -84,7 +84,10 @@ result<void> linked_files::sync() const { return sync_directory(directory_); }
 std::shared_ptr<const link_id> linked_files::lend(const link_id& from, const std::string& to_shard) {
   const link_id loan{to_shard, from.number};
   std::unique_lock lock(mutex_);
+  const bool is_own = to_shard == from.shard;
+  if (is_own && (!links_.contains(from) || recalled_.contains(from) || retired_.contains(from))) return nullptr;
   auto& known = loans_[loan];
+  if (!known && is_own) known = std::make_shared<const link_id>(from);
   if (known) return known;
   // It is on loan before `between` lists it.
   auto link = known = std::make_shared<const link_id>(link_id{to_shard, std::random_device()()});
@@ -103,13 +106,18 @@ std::shared_ptr<const link_id> linked_files::lend(const link_id& from, const std
 
 bool linked_files::recall(const link_id& link) {
   const std::lock_guard lock(mutex_);
-  for (auto it = loans_.lower_bound({link.shard}); it != loans_.end() && it->first.shard == link.shard; ++it) {
-    if (*it->second != link) continue;
-    if (it->second.use_count() > 1) return false;
-    loans_.erase(it);
-    break;
+  // A fork may have borrowed it twice: from its source, and from itself.
+  for (auto it = loans_.lower_bound({link.shard}); it != loans_.end() && it->first.shard == link.shard;) {
+    if (*it->second == link && it->second.use_count() > 1) return false;
+    it = *it->second == link ? loans_.erase(it) : std::next(it);
   }
+  recalled_.insert(link);
   return true;
+}
+
+void linked_files::end_recall() {
+  const std::lock_guard lock(mutex_);
+  recalled_.clear();
 }
 
 result<void> linked_files::patch(const link_id& link, std::uint64_t offset, std::string_view bytes) {

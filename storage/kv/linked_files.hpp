@@ -45,11 +45,13 @@ class linked_files {
   /// The link is durable after `sync`.
   result<link_id> add(const std::string& shard, const std::filesystem::path& file);
   result<void> sync() const;
-  /// A durable link of another shard to the same file and parity; the same one each time, until it is recalled. Null
-  /// if it cannot be made. One thread at a time for each `to_shard`.
+  /// A durable link of that shard to the same file and parity: `from` itself in its own shard, and otherwise the same
+  /// one each time, until it is recalled. Null if there can be none. One thread at a time for each `to_shard`.
   std::shared_ptr<const link_id> lend(const link_id& from, const std::string& to_shard);
-  /// False while someone holds it from `lend`, and so may yet write a reference. Otherwise it is never lent again.
+  /// False while someone holds it from `lend`, and so may yet write a reference. Otherwise it is not lent before
+  /// `end_recall`, nor afterwards if it has been retired.
   bool recall(const link_id& link);
+  void end_recall();
   /// Overwrites bytes, without a sync. A missing file is made.
   result<void> patch(const link_id& link, std::uint64_t offset, std::string_view bytes);
 
@@ -86,6 +88,7 @@ class linked_files {
   std::shared_ptr<epoch> epoch_ = std::make_shared<epoch>();
   std::set<link_id> links_;
   std::map<link_id, std::shared_ptr<const link_id>> loans_;  ///< by the borrowing shard and the lender's number
+  std::set<link_id> recalled_;
   std::map<link_id, std::weak_ptr<epoch>> retired_;
   std::set<std::pair<link_id, bool>> logged_;
   std::set<std::string> damaged_;

@@ -50,21 +50,25 @@ bool is_complete(const linked_files& links, const link_id& link) {
   return size_or_zero(links.parity_of(link)) == parity_stripe_bytes;
 }
 
+/// The records that may refer to a file: points, then those of snapshots.
 result<void> scan_stored_points(rocks_database& in, const std::string& shard, const std::string& after,
                                 kv_store::visitor visit) {
-  const auto [begin, end] = erased_ranges::with_prefix(shard + point_key_kind);
-  const auto upper = to_slice(end);
-  rocksdb::ReadOptions read;
-  read.fill_cache = false;
-  read.iterate_upper_bound = &upper;
-  const std::unique_ptr<rocksdb::Iterator> it(in.db->NewIterator(read, in.of(kv_family::points)));
   value_reader plain(in.values.get());
-  for (it->Seek(after.empty() ? begin : after + '\0'); it->Valid(); it->Next()) {
-    const auto stored = plain(kv_family::points, it->key().ToStringView(), it->value().ToStringView());
-    if (!stored) return stored.error();
-    if (!visit(it->key().ToStringView(), *stored)) break;
+  for (const char kind : {point_key_kind, snapshot_key_kind}) {
+    const auto [begin, end] = erased_ranges::with_prefix(shard + kind);
+    if (after >= end) continue;
+    const auto upper = to_slice(end);
+    rocksdb::ReadOptions read;
+    read.fill_cache = false;
+    read.iterate_upper_bound = &upper;
+    const std::unique_ptr<rocksdb::Iterator> it(in.db->NewIterator(read, in.of(kv_family::points)));
+    for (it->Seek(std::max(begin, after + '\0')); it->Valid(); it->Next()) {
+      const auto stored = plain(kv_family::points, it->key().ToStringView(), it->value().ToStringView());
+      if (!stored) return stored.error();
+      if (!visit(it->key().ToStringView(), *stored)) return {};
+    }
+    if (!it->status().ok()) return to_failure(it->status(), "scan");
   }
-  if (!it->status().ok()) return to_failure(it->status(), "scan");
   return {};
 }
 
@@ -76,7 +80,8 @@ result<void> scan_references(rocks_database& in, const std::string& shard, const
   });
 }
 
-/// Makes each of a shard's points refer to the present files, or to none.
+/// Makes each of a shard's points refer to the present files, or to none. A snapshot's whole records stay whole,
+/// because release 0.3.0 would delete a file that only they need.
 class reference_writer {
  public:
   reference_writer(rocks_database& in, const std::string& shard, const sorted_links& links,
@@ -86,7 +91,8 @@ class reference_writer {
   }
 
   bool operator()(std::string_view key, std::string_view stored, std::string& changed) {
-    if (!key.starts_with(shard_) || !is_point_key(key)) return false;
+    if (!key.starts_with(shard_) || !(is_point_key(key) || is_value_reference(kv_family::points, key, stored)))
+      return false;
     // An overwritten value may refer to a file that is rightly gone.
     const auto before = value_reference::decode(stored);
     if (before && !stale_.contains(before->file)) return false;
@@ -242,6 +248,7 @@ result<void> value_sharing::release(rocks_database& in, const std::string& shard
   const std::lock_guard alone(in.links.maintenance);
   sorted_links known(in.links, shard, files);
   auto& unused = known.stale;
+  const std::unique_ptr<linked_files, decltype([](linked_files* links) { links->end_recall(); })> recalling(&in.links);
   std::erase_if(unused, [&in](const link_id& link) { return !in.links.recall(link); });
   const auto note = [&unused](std::string_view, const value_reference& reference) {
     std::erase_if(unused, [&](const link_id& link) { return link.number == reference.file; });
@@ -288,6 +295,11 @@ std::shared_ptr<const std::uint64_t> value_sharing::lend(const std::string& from
   const auto held =
       std::make_shared<std::pair<std::shared_ptr<rocks_database>, decltype(link)>>(*base, std::move(link));
   return {held, &held->second->number};
+}
+
+bool value_sharing::has_links(const std::string& shard) const {
+  const auto base = database_of(shard);
+  return base && *base && !(*base)->links.between(shard, shard + '\0').empty();
 }
 
 bool value_sharing::has_lost_vectors(const kv_store& kv, const tenant_id& owner, collection_id collection) {

@@ -47,6 +47,7 @@ class value_sharing {
   static bool can_be_shared(const std::filesystem::path& file);
   /// Opens no database.
   std::set<std::string> shards_with_links() const;
+  bool has_links(const std::string& shard) const;
   result<difference> compare(const std::string& shard, paths files) const;
   /// Compacts the shard's keys. Afterwards its values refer to `files`, or are whole, as far as the disk has room for
   /// that. `files` are durable, and can be shared. It may take minutes; other calls go on.
@@ -56,7 +57,7 @@ class value_sharing {
   /// The same for all links of the shards in [begin, end), in the database of `begin`. An empty `end` is no bound.
   result<void> release_between(std::string_view begin, std::string_view end);
   /// The number by which values of `to` can refer to the file that those of `from` know as `file`. Hold it until they
-  /// are written. Both shards are one tenant's. Null if the file cannot be linked.
+  /// are written. Both shards are one tenant's, and may be the same. Null if the file cannot be linked.
   std::shared_ptr<const std::uint64_t> lend(const std::string& from, std::uint64_t file, const std::string& to);
 
   // Damage, in the shared database only.

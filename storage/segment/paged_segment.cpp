@@ -4,6 +4,7 @@
 
 #include "storage/segment/index_file.hpp"
 #include "storage/segment/paged_sections.hpp"
+#include "storage/segment/row_checksums.hpp"
 #include "storage/segment/segment.hpp"
 #include "storage/segment/stored_index.hpp"
 
@@ -46,9 +47,11 @@ std::span<const float> segment::read_floats(std::span<const float> unread, std::
   return paged_ ? paged_->read_floats(unread, buffer) : unread;
 }
 
-std::string_view segment::paged_payload(std::size_t number) const {
+std::string_view segment::indexed_payload(std::size_t number) const {
   static thread_local std::string buffer;
-  return paged_->read_padded(unread_row(number).payload, buffer);
+  if (paged_) return paged_->read_padded(unread_row(number).payload, buffer);
+  checksums_->note_index_read();
+  return unread_row(number).payload;
 }
 
 std::uint64_t segment::paged_bytes() const { return whole_ != nullptr ? 0 : paged_->bytes(); }

@@ -405,14 +405,9 @@ result<void> segment::load(const std::string& path, byte_reader& stored_indexes,
   cold_ = paged_ && saved;
   if (auto sound = segment_checker(*this, stored_indexes).run(); !sound) return sound;
   if (!paged_) checksums_ = std::make_shared<const row_checksums>(*this, layout_, whole_, rows_in_whole_);
-  const auto payload_of = [this](std::uint32_t number) {
-    if (paged_) return paged_payload(number);
-    checksums_->note_index_read();
-    return row(number).payload;
-  };
+  const auto payload_of = [this](std::uint32_t number) { return indexed_payload(number); };
   const auto id_of = [this](std::uint32_t number) { return unread_row(number).id; };
-  values_.emplace(static_cast<std::uint32_t>(rows()), payload_of,
-                  column_bytes_allowed((whole_ ? whole_ : this)->payload_bytes_.size(), rows()), id_of);
+  values_.emplace(static_cast<std::uint32_t>(rows()), payload_of, column_bytes_allowed(payload_bytes(), rows()), id_of);
   encode_bounds(path);
   if (saved) values_->adopt_saved(saved->columns);
   if (paged_ && vectors_.data) vectors_.reader = paged_.get();

@@ -52,6 +52,12 @@ class segment final : public row_source, private named_vector_source {
   /// False: `vectors` is empty, and the default vectors that there are lie in one of `spaces`.
   bool has_default_column() const { return vectors_.data != nullptr || (rows() == 0 && !header().extended); }
   std::optional<std::size_t> find(seq_no seq) const;
+  /// Its number in the file's segment.
+  std::size_t row_in_file(std::size_t number) const { return whole_ ? rows_in_whole_[number] : number; }
+  /// For a payload index. Valid until this thread's next call.
+  std::string_view indexed_payload(std::size_t number) const;
+  /// Of the file's segment.
+  std::size_t payload_bytes() const { return (whole_ ? whole_ : this)->payload_bytes_.size(); }
   /// Of one of `spaces`.
   vector_view vector_at(std::size_t number) const;
   const segment_header& header() const { return layout_.header; }
@@ -116,8 +122,6 @@ class segment final : public row_source, private named_vector_source {
   result<void> take_stored_index(byte_reader& indexes);
   void take_saved_graph(const saved_graph& saved);
   std::uint64_t paged_bytes() const;
-  /// Valid until this thread's next call.
-  std::string_view paged_payload(std::size_t number) const;
   row_fields unread_row(std::size_t number) const;
   std::optional<vector_view> find_named(seq_no row, std::string_view name) const override;
   std::vector<vector_view> all_named(seq_no row) const override;

@@ -53,11 +53,14 @@ result<vector_locations> vector_locations::read(const std::string& path, const s
     out.columns_.push_back(std::move(one));
   }
   std::ranges::sort(out.columns_, {}, [](const column& one) { return std::tie(one.is_default, one.name); });
+  out.updated_ = read_updated_rows(path);
   return out;
 }
 
 std::vector<std::pair<std::uint64_t, std::uint64_t>> vector_locations::of(seq_no row) const {
   std::vector<std::pair<std::uint64_t, std::uint64_t>> found;
+  const auto update = std::ranges::lower_bound(updated_, row, {}, &updated_row::version);
+  if (update != updated_.end() && update->version == row) row = update->former;
   for (const auto& one : columns_) {
     const auto at = std::ranges::lower_bound(one.seqs, row.value);
     if (at == one.seqs.end() || *at != row.value) continue;

@@ -10,6 +10,7 @@
 #include "storage/segment/graph_checkpoint.hpp"
 #include "storage/segment/index_file.hpp"
 #include "storage/segment/link_reuse.hpp"
+#include "storage/segment/payload_file.hpp"
 #include "storage/segment/segment_file.hpp"
 #include "storage/segment/segment_verify.hpp"
 #include "storage/segment/segment_writer.hpp"
@@ -22,9 +23,13 @@ namespace {
 constexpr std::size_t checkpoint_rows = 32'768;
 
 result<void> verify_sources(const std::vector<build_job::source>& sources, const std::atomic<bool>& cancel) {
-  for (const auto& source : sources)
+  const auto goes_on = [&cancel](std::uint64_t) { return !cancel; };
+  for (const auto& source : sources) {
     if (const auto* file = source.run->file())
-      if (auto sound = verify_segment(*file, [&cancel](std::uint64_t) { return !cancel; }); !sound) return sound;
+      if (auto sound = verify_segment(*file, goes_on); !sound) return sound;
+    if (const auto* updates = source.run->updates())
+      if (auto sound = updates->verify(goes_on); !sound) return sound;
+  }
   return {};
 }
 
@@ -44,6 +49,7 @@ indexed_text text_index_of(const row_run& run) {
 std::size_t build_job::rows() const {
   std::size_t rows = 0;
   for (const auto& s : sources_) rows += s.rows;
+  for (const auto& s : updated_) rows += s.run->updates()->rows_in(target_.range).size();
   return rows;
 }
 
@@ -58,6 +64,14 @@ std::vector<picked_row> build_job::live_rows() const {
         if (continues && dead_by_ ? s.visible(i, *dead_by_) : s.deleted_at(i) == 0)
           rows.push_back({source.run.get(), static_cast<std::uint32_t>(s.first + i)});
     });
+  }
+  for (const auto& source : updated_) {
+    const auto liveness = source.run->stretch_at(0);
+    const auto middle = static_cast<std::ptrdiff_t>(rows.size());
+    for (const auto& one : source.run->updates()->rows_in(target_.range))
+      if (liveness.deleted_at(one.row) == 0) rows.push_back({source.run.get(), one.row});
+    end_slice_if_over();
+    std::ranges::inplace_merge(rows, rows.begin() + middle, {}, [](const picked_row& r) { return r.source->keys(r.number).seq; });
   }
   return rows;
 }
@@ -84,8 +98,9 @@ result<bool> build_job::write(const std::string& path, built_segment& built, con
   const bool continues = std::ranges::any_of(sources_, &source::keeps_links);
   for (const auto& source : sources_) {
     if (const auto* file = source.run->file()) reuse.offer(*files.emplace_back(file), source.keeps_links);
-    texts.push_back(text_index_of(*source.run));
+    if (updated_.empty()) texts.push_back(text_index_of(*source.run));  // postings are copied in the order of their rows
   }
+  for (const auto& source : updated_) files.push_back(source.run->file());
   if (rows.empty()) return false;
   for (const auto& donor : donors_)
     if (const auto* file = donor.run->file(); file && !file->damaged()) reuse.offer(*file, donor.keeps_links);
@@ -112,7 +127,7 @@ result<bool> build_job::write(const std::string& path, built_segment& built, con
   plan.payload_indexes = config_.indexes;
   const auto written = write_segment(path, plan, rows, cancel);
   auto lenders = donors_;
-  std::erase_if(lenders, [&reuse](const source& donor) { return !donor.run->file() || !reuse.used(*donor.run->file()); });
+  if (updated_.empty()) std::erase_if(lenders, [&reuse](const source& donor) { return !donor.run->file() || !reuse.used(*donor.run->file()); });
   for (const auto* file : files) file->let_go();
   for (const auto& lender : lenders) lender.run->file()->let_go();
   if (!written) return written.error();
@@ -124,6 +139,20 @@ result<bool> build_job::write(const std::string& path, built_segment& built, con
   return true;
 }
 
+/// An updated run has payload indexes of its own, in place of its file's.
+result<void> build_job::declare_indexes(const segment& file, const std::atomic<bool>& cancel) const {
+  const auto& run = *sources_.front().run;
+  const auto of_file = run.updates() ? std::vector<declared_index>() : config_.indexes;
+  bool done = true;
+  for (const auto& space : file.spaces()) done = done && space->values().declare(of_file, cancel);
+  done = done && file.values().declare(of_file, cancel);
+  if (run.updates() && kind_ == job_kind::index) {
+    for (const auto& space : run.spaces()) done = done && space.rows->values().declare(config_.indexes, cancel);
+    done = done && run.values().declare(config_.indexes, cancel);
+  }
+  return done ? result<void>() : failure(ec::shutting_down);
+}
+
 result<built_segment> build_job::run(const std::atomic<bool>& cancel) const {
   built_segment built;
   built.kind = kind_;
@@ -131,7 +160,8 @@ result<built_segment> build_job::run(const std::atomic<bool>& cancel) const {
   for (const auto& source : sources_) built.sources.push_back(source.run);
   const auto path = config_.directory + "/" + target_.file;
   if (kind_ == job_kind::build) {
-    if (auto sound = verify_sources(sources_, cancel); !sound) return sound.error();
+    for (const auto* read : {&sources_, &updated_})
+      if (auto sound = verify_sources(*read, cancel); !sound) return sound.error();
     const auto any = write(path, built, cancel);
     if (any ? !is_spill(target_.file) : any.error().code == ec::storage_full) delete_graph_checkpoints(config_.directory);
     if (!any) return any.error();
@@ -164,9 +194,7 @@ result<built_segment> build_job::run(const std::atomic<bool>& cancel) const {
   } catch (const work_stopped&) {
     return failure(ec::shutting_down);
   }
-  for (const auto& space : file.spaces())
-    if (!space->values().declare(config_.indexes, cancel)) return failure(ec::shutting_down);
-  if (!file.values().declare(config_.indexes, cancel)) return failure(ec::shutting_down);
+  if (auto declared = declare_indexes(file, cancel); !declared) return declared.error();
   if (kind_ == job_kind::build)
     if (auto sound = verify_or_discard(sources_, path, cancel); !sound) return sound.error();
   if (is_spill(target_.file)) file.drop_pages();

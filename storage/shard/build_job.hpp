@@ -49,6 +49,8 @@ class build_job {
   void begin_with(graph_pieces graph) { carried_ = std::move(graph); }
   /// Sealed runs beside the sources, whose dead rows may have the vectors of this build's rows.
   void borrow_links_from(std::vector<source> donors) { donors_ = std::move(donors); }
+  /// Sealed runs whose payload files may have versions of the target's range. They also lend their links.
+  void take_updated_rows_from(std::vector<source> updated) { donors_ = updated_ = std::move(updated); }
   /// In a build that continues a graph, rows that die after `seq` stay in the file: their successors will want their links.
   void keep_rows_deleted_after(seq_no seq) { dead_by_ = seq.value; }
 
@@ -62,6 +64,7 @@ class build_job {
 
  private:
   std::vector<picked_row> live_rows() const;
+  result<void> declare_indexes(const segment& file, const std::atomic<bool>& cancel) const;
   /// Null if no row is alive.
   result<std::shared_ptr<segment>> pack(const std::atomic<bool>& cancel) const;
   /// False: no row is alive, and there is no file.
@@ -71,7 +74,7 @@ class build_job {
   shard_config config_;
   segment_ref target_;
   std::vector<source> sources_;
-  std::vector<source> donors_;
+  std::vector<source> donors_, updated_;
   std::optional<std::uint64_t> dead_by_;
   graph_pieces carried_;
 };

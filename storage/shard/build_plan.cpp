@@ -99,6 +99,16 @@ planned_build with_neighbours(planned_build build, std::span<const planned_run> 
 
 bool lends_links(const planned_run& run, const build_bounds& bounds) { return run.linked && is_mostly_dead(run, bounds); }
 
+bool needs_updated_runs(std::span<const planned_run> runs, const build_bounds& bounds) {
+  std::size_t updated = 0, newer = 0;
+  for (const auto& run : runs) {
+    if (run.updated && (run.outdated || is_mostly_dead(run, bounds))) return true;
+    if (run.updated) updated += run.live;
+    if (updated != 0 && run.sealed && !run.pinned) newer += run.live;
+  }
+  return updated != 0 && newer >= updated;
+}
+
 std::optional<planned_build> plan_build(std::span<const planned_run> runs, const build_bounds& bounds) {
   auto build = lender_with_successors(runs, bounds);
   if (!build) build = frozen_stretch(runs, bounds);
@@ -112,7 +122,7 @@ std::optional<planned_build> plan_build(std::span<const planned_run> runs, const
 std::optional<planned_build> plan_shrink(std::span<const planned_run> runs, const build_bounds& bounds) {
   std::optional<planned_build> best;
   for (std::size_t i = 0; i < runs.size(); ++i)
-    if (runs[i].sealed && is_mostly_dead(runs[i], bounds) && (!best || runs[i].live < runs[best->first].live)) best = planned_build{i, i + 1};
+    if (runs[i].sealed && !runs[i].pinned && is_mostly_dead(runs[i], bounds) && (!best || runs[i].live < runs[best->first].live)) best = planned_build{i, i + 1};
   return best;
 }
 

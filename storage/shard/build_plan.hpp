@@ -15,7 +15,8 @@ struct planned_run {
   bool outdated = false;  ///< its graph was built with other parameters, or its file lacks codes
   bool linked = false;    ///< it has a graph with the present parameters
   std::size_t heap_bytes = 0;  ///< of a frozen one
-  bool pinned = false;         ///< it must stay in memory
+  bool pinned = false;         ///< no planned build may take it
+  bool updated = false;        ///< it has a payload file, and is pinned
 };
 
 /// Runs `first .. last-1`.
@@ -43,6 +44,9 @@ std::optional<planned_build> plan_spill(std::span<const planned_run> runs, const
 
 /// The first build that one of those finds between the pinned runs.
 std::optional<planned_build> plan_around_pinned(decltype(plan_build)& plan, std::span<const planned_run> runs, const build_bounds& bounds);
+
+/// Whether an updated run is due for a rewrite, or for a merge with newer rows that have outgrown it.
+bool needs_updated_runs(std::span<const planned_run> runs, const build_bounds& bounds);
 
 /// It has a graph and too many dead rows. Newer rows may be their updates, which can take their links.
 bool lends_links(const planned_run& run, const build_bounds& bounds);

@@ -8,7 +8,7 @@ namespace waggle {
 std::optional<indexed_values::found> indexed_values::at(const payload_path& key) {
   const auto blocks = run_ != nullptr ? run_->values().existing_columns(key) : nullptr;
   if (!blocks) return std::nullopt;
-  if (!row_) row_ = run_->file() != nullptr ? run_->file()->find(seq_) : run_->find(seq_, blocks->back().end);
+  if (!row_) row_ = run_->find(seq_, blocks->back().end);
   if (!row_) return std::nullopt;
   for (const auto& block : *blocks)
     if (*row_ < block.end)

@@ -11,7 +11,8 @@ shard_lib = static_library('waggle_shard',
     'incomplete_rows.cpp', 'space_indexes.cpp', 'space_search.cpp', 'view_damage.cpp']),
   custom_target(kwargs: core_unit, output: 'listing.unity.cpp', input: [
     'growing_id_order.cpp', 'id_order.cpp', 'listing.cpp', 'match_cache.cpp', 'sparse_search.cpp', 'text_search.cpp']),
-  custom_target(kwargs: core_unit, output: 'seal_policy.unity.cpp', input: ['seal_policy.cpp', 'shard_jobs.cpp', 'upkeep_jobs.cpp', 'write_pace.cpp']),
+  custom_target(kwargs: core_unit, output: 'seal_policy.unity.cpp', input: ['seal_policy.cpp', 'shard_jobs.cpp', 'upkeep_jobs.cpp', 'write_pace.cpp',
+    'updated_rows.cpp', 'updated_run.cpp']),
   custom_target(kwargs: core_unit, output: 'matching_rows.unity.cpp', input: ['key_counts.cpp', 'matching_rows.cpp']),
   dependencies: [segment_dep], include_directories: root_inc)
 shard_dep = declare_dependency(link_with: shard_lib, dependencies: [schema_dep, segment_dep])

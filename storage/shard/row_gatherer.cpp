@@ -10,11 +10,11 @@
 namespace waggle {
 
 void row_gatherer::expect(const row_run& run, std::size_t number) {
-  const auto row = run.keys(number);
   if (const auto* file = run.file(); file != nullptr && file->paged() != nullptr) {
-    expected_[file].push_back(row.payload);
+    expected_[file].push_back(file->keys(number).payload);
     return;
   }
+  const auto row = run.keys(number);
   __builtin_prefetch(row.id.data());
   __builtin_prefetch(row.payload.data());
 }

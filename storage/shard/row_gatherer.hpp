@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "storage/segment/payload_file.hpp"
 #include "storage/shard/row_run.hpp"
 
 namespace waggle {
@@ -19,7 +20,9 @@ class row_gatherer {
   row_fields read(const row_run& run, std::size_t number) {
     const auto* file = run.file();
     if (file == nullptr) return run.row(number);
-    return file->paged() != nullptr ? read_paged(*file, number) : read_mapped(*file, number);
+    auto row = file->paged() != nullptr ? read_paged(*file, number) : read_mapped(*file, number);
+    if (const auto* updates = run.updates()) updates->lay_over(file->row_in_file(number), row);
+    return row;
   }
   /// Before `read`, in any order. All payloads are then on their way at once, from memory or from the disk.
   void expect(const row_run& run, std::size_t number);

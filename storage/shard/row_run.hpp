@@ -25,6 +25,7 @@ namespace waggle {
 enum class id_collation : std::uint8_t;
 class id_order;
 class match_cache;
+class payload_file;
 class row_set;
 class sealed_run;
 class sketch_excerpts;
@@ -84,6 +85,8 @@ class row_run : public row_source {
   /// Of rows in a file, else null.
   virtual sketch_excerpts* excerpts() const { return nullptr; }
   virtual const sealed_run* as_sealed() const { return nullptr; }
+  /// The newer versions of its file's rows, if it is an `updated_run`. `file` and the stretches know nothing of them.
+  virtual const payload_file* updates() const { return nullptr; }
 
   /// The dead ones of the first `count` rows, of which `live` are visible as of that seq. The largest set is kept: dead
   /// rows only get more, so sets of the same size are the same, and a larger one starts with those of a smaller one.
@@ -93,7 +96,7 @@ class row_run : public row_source {
   std::vector<std::uint32_t> marked_since(std::size_t known) const;
 
   /// The row with this seq among the first `count`.
-  std::optional<std::size_t> find(seq_no seq, std::size_t count) const;
+  virtual std::optional<std::size_t> find(seq_no seq, std::size_t count) const;
 
  private:
   struct known_dead;
@@ -105,7 +108,7 @@ class row_run : public row_source {
 };
 
 /// A segment file's rows. The tombstones are in memory, from the first one on: whoever opens the file replays later deletes.
-class sealed_run final : public row_run {
+class sealed_run : public row_run {
  public:
   explicit sealed_run(std::shared_ptr<const segment> file);
   ~sealed_run() override;
@@ -114,6 +117,7 @@ class sealed_run final : public row_run {
   std::span<const float> read_floats(std::span<const float> unread, std::vector<float>& buffer) const override { return file_->read_floats(unread, buffer); }
   const document_terms* terms(std::size_t) const override { return nullptr; }
   stretch stretch_at(std::size_t row) const override;
+  std::optional<std::size_t> find(seq_no seq, std::size_t) const override { return file_->find(seq); }
   const segment* file() const override { return file_.get(); }
   const value_index& values() const override { return file_->values(); }
   const std::shared_ptr<const segment>& shared_file() const { return file_; }
@@ -131,6 +135,9 @@ class sealed_run final : public row_run {
   const text_analysis* analysis() const override { return file_->text() ? &file_->text()->analysis() : nullptr; }
   run_bytes bytes() const override;
 
+ protected:
+  std::vector<std::unique_ptr<sealed_run>> spaces_;
+
  private:
   void store_deleted(std::size_t row, std::uint64_t at) override;
   /// Beside the file's.
@@ -143,7 +150,6 @@ class sealed_run final : public row_run {
   std::unique_ptr<sketch_excerpts> excerpts_;
   struct listing_caches;
   std::unique_ptr<listing_caches> listing_;
-  std::vector<std::unique_ptr<sealed_run>> spaces_;
 };
 
 /// Calls f(stretch, rows of it) for the first `count` rows of `run`, in order.

@@ -104,7 +104,7 @@ open_segments shard_core::open_files() const {
 
 void shard_core::adopt(segment_ref ref, std::shared_ptr<const segment> file) {
   const auto rows = file->rows();
-  units_.push_back({std::make_shared<sealed_run>(std::move(file)), std::move(ref.file), ref.range, rows, 0});
+  units_.push_back(sealed_unit(std::move(ref), std::move(file), nullptr));
   const auto& run = *units_.back().run;
   if (!run.file()->spaces().empty()) return count_live_rows(units_.back(), true);
   live_.rows += rows, live_.bytes += run.file()->row_bytes();
@@ -181,11 +181,9 @@ void shard_core::mark(unit& u, std::size_t row, seq_no at) {
 }
 
 bool shard_core::remove(seq_no victim, seq_no at) {
-  unit* u = unit_holding(victim);
-  if (!u) return false;
-  const auto row = u->run->find(victim, u->rows);
-  if (!row || is_dead(*u->run, *row)) return false;
-  mark(*u, *row, at);
+  const auto [u, row] = find_row(victim);
+  if (!u || is_dead(*u->run, row)) return false;
+  mark(*u, row, at);
   live_.lost -= lost_.erase(victim);
   return true;
 }
@@ -213,7 +211,7 @@ std::vector<seq_no> shard_core::retain(seq_range range, std::span<const seq_no> 
     if (!overlap(u.range, range)) return;
     for (std::size_t row = 0; row < u.rows; ++row) {
       const auto seq = u.run->keys(row).seq;
-      if (seq < range.first || seq > range.last) continue;
+      if (seq < range.first || seq > range.last || seq > u.range.last) continue;  // `lay_over` takes only live updates
       while (next != live.end() && *next < seq) absent.push_back(*next++);
       const bool stays = next != live.end() && *next == seq;
       if (stays) ++next;
@@ -262,9 +260,8 @@ result<void> shard_core::restore_rows(seq_range range, std::vector<row>&& rows) 
 }
 
 bool shard_core::lives(seq_no seq) {
-  const unit* u = unit_holding(seq);
-  const auto row = u ? u->run->find(seq, u->rows) : std::nullopt;
-  return row && !is_dead(*u->run, *row);
+  const auto [u, row] = find_row(seq);
+  return u && !is_dead(*u->run, row);
 }
 
 void shard_core::note_end(seq_no row, std::int64_t at_ms) {
@@ -373,7 +370,8 @@ shard_view::space_views shard_core::views_of_spaces(const std::vector<shard_view
 std::shared_ptr<const shard_view> shard_core::publish() {
   std::vector<shard_view::part> parts;
   parts.reserve(units_.size() + 1);
-  for (const auto& u : units_) parts.push_back({u.run, u.rows, u.live(), is_outdated(u) || is_opened_otherwise(u) || has_outdated_terms(u) || lacks_trailer(u)});
+  for (const auto& u : units_)
+    if (u.rows != 0) parts.push_back({u.run, u.rows, u.live(), is_outdated(u) || is_opened_otherwise(u) || has_outdated_terms(u) || lacks_trailer(u), u.reserves});
   if (active_unit_.rows != 0) parts.push_back({active_, active_unit_.rows, active_unit_.live()});
   published_ = last_seq_;
   walk_lessons lessons{config_.hnsw.ef_search == 0 ? choice_ : nullptr, config_.sampler};
@@ -399,6 +397,7 @@ void shard_core::install(built_segment built) {
     if (built.file && !in_use && built.kind == job_kind::build) obsolete_.push_back(built.ref.file);
     return;
   }
+  if (first->reserves) return install_updates(first, built);
   const auto last = first + static_cast<std::ptrdiff_t>(built.sources.size());
   for (auto u = first; u != last; ++u)
     if (!u->file.empty() && u->file != built.ref.file) obsolete_.push_back(u->file);
@@ -406,7 +405,7 @@ void shard_core::install(built_segment built) {
     units_.erase(first, last);
     return;
   }
-  unit made{std::make_shared<sealed_run>(built.file), built.ref.file, built.ref.range, built.file->rows(), 0};
+  auto made = sealed_unit(built.ref, built.file, first->updates);  // a file with updates is only opened again
   for (auto u = first; u != last; ++u) carry_over_deletes(*u, made);
   const auto* analysis = made.run->analysis();
   const auto analysed_otherwise = [analysis](const unit& u) { return u.run->analysis() && !u.run->analysis()->indexes_like(*analysis); };

@@ -22,6 +22,7 @@
 
 namespace waggle {
 
+struct payload_updates;
 struct shard_outline;
 
 class shard_core {
@@ -35,6 +36,8 @@ class shard_core {
   /// Opens the recorded segments. Blocking (reads every file): for a background thread. Whatever does not open, or
   /// overlaps one that did, is rejected and its range is missing.
   static opened open(shard_config config, std::vector<segment_ref> refs, const file_opener& opener = nullptr);
+  /// Right after `open`. The ranges are missing no longer. Errors: internal_error, dimension_mismatch.
+  result<void> lay_over(payload_updates&& updates);
   open_segments open_files() const;
   std::uint64_t live_rows() const { return live_.rows; }
   std::uint64_t live_bytes() const { return live_.bytes; }
@@ -91,6 +94,8 @@ class shard_core {
   void freeze();
   /// The same, and that job begins with this graph (storage/segment/carried_graph.hpp).
   void carry_graph(std::vector<std::string> pieces);
+  /// The next builds write the updated rows into segments, although their files could stay.
+  void rewrite_updates();
   /// The next build that is due; none while one is out. Its result goes to `install`, its failure to `give_up`.
   /// Without `new_files`, only jobs on the files that it has.
   std::optional<build_job> next_job(bool new_files = true, write_pace pace = write_pace::forced);
@@ -129,8 +134,12 @@ class shard_core {
     std::size_t dead = 0;
     bool incomplete = false;
     bool saved = false;  ///< a job has tried to write its index file
+    bool reserves = false;  ///< its range also has the versions of updated rows, which lie in earlier units
+    std::shared_ptr<const payload_file> updates = nullptr;  ///< of its run
     std::size_t live() const { return rows - dead; }
   };
+  /// `updates` may be null.
+  static unit sealed_unit(segment_ref ref, std::shared_ptr<const segment> file, std::shared_ptr<const payload_file> updates);
   void start_active();
   std::shared_ptr<mutable_segment> new_run() const;
   bool opens_as_wanted(const segment& file) const;
@@ -139,6 +148,8 @@ class shard_core {
   /// The last unit, if it is packed and is planned as a part of the active run; else null.
   const unit* packed_tail() const;
   unit* unit_holding(seq_no seq);
+  /// The unit and number of the row with that version, dead or alive; null if there is none.
+  std::pair<unit*, std::size_t> find_row(seq_no seq);
   bool remove(seq_no victim, seq_no at);
   void mark(unit& u, std::size_t row, seq_no at);
   void count_row(const row_run& run, std::size_t row, bool added);
@@ -151,6 +162,9 @@ class shard_core {
   void count_live_rows(const unit& u, bool added);
   shard_outline outline() const;
   std::optional<build_job> next_build(write_pace pace);
+  bool must_rewrite_updates(const shard_outline& shard) const;
+  build_job build_of_updates(const shard_outline& shard);
+  void install_updates(std::vector<unit>::iterator reserving, const built_segment& built);
   void adopt(segment_ref ref, std::shared_ptr<const segment> file);
   static void carry_over_deletes(const unit& from, unit& to);
   std::vector<seq_range> missing_ranges() const;
@@ -172,6 +186,7 @@ class shard_core {
   bool job_out_ = false;
   bool tail_is_open_ = false;  ///< nothing was frozen since the last pack began
   bool disk_full_ = false;
+  bool rewrites_updates_ = false;
   build_job::graph_pieces carried_;
   std::shared_ptr<ef_choice> choice_;  ///< used while `hnsw.ef_search` is 0
   std::map<std::string, std::shared_ptr<ef_choice>, std::less<>> space_choices_;  ///< likewise, by name

@@ -31,7 +31,7 @@ std::optional<build_job> shard_core::next_job(bool new_files, write_pace pace) {
   if (new_files) job = next_build(carried_ ? write_pace::forced : pace);
   if (!job) {
     const auto lacks_indexes = [this](const unit& u) {
-      return !u.file.empty() && !u.run->file()->values().has_declared(config_.indexes);
+      return !u.file.empty() && !u.run->values().has_declared(config_.indexes);
     };
     const auto u = std::find_if(units_.begin(), units_.end(), [&](const unit& one) {
       // A file that lacks its codes has to be built again; reopening it would never end.
@@ -54,8 +54,11 @@ shard_outline shard_core::outline() const {
     auto& run = shard.runs.emplace_back();
     run.rows = u.rows;
     run.live = u.live();
-    run.pinned = u.incomplete;
-    if (!u.file.empty()) {
+    run.updated = u.updates != nullptr;
+    run.pinned = u.incomplete || u.reserves || run.updated;
+    if (u.reserves) {
+      run.sealed = true;  // it is no backlog
+    } else if (!u.file.empty()) {
       const auto* file = u.run->file();
       const bool other_graph = is_outdated(u);
       run.sealed = !is_spill(u.file);
@@ -77,11 +80,30 @@ shard_outline shard_core::outline() const {
   return shard;
 }
 
-bool shard_core::has_build_at(write_pace pace) const { return plan_job(outline(), pace).has_value(); }
+bool shard_core::must_rewrite_updates(const shard_outline& shard) const {
+  return rewrites_updates_ || needs_updated_runs(shard.runs, shard.bounds);
+}
+
+bool shard_core::has_build_at(write_pace pace) const {
+  const auto shard = outline();
+  return must_rewrite_updates(shard) || plan_job(shard, pace).has_value();
+}
+
+build_job shard_core::build_of_updates(const shard_outline& shard) {
+  const auto& reserving = *std::ranges::find_if(units_, &unit::reserves);
+  std::vector<build_job::source> updated;
+  for (std::size_t i = 0; i < units_.size(); ++i)
+    if (units_[i].updates) updated.push_back({units_[i].run, units_[i].rows, shard.runs[i].linked});
+  build_job job(job_kind::build, config_, {file_name(reserving.range, ++files_made_, config_.hnsw), reserving.range},
+                {{reserving.run, reserving.rows}});
+  job.take_updated_rows_from(std::move(updated));
+  return job;
+}
 
 std::optional<build_job> shard_core::next_build(write_pace pace) {
   const auto shard = outline();
   const auto plan = plan_job(shard, pace);
+  if (must_rewrite_updates(shard) && !(disk_full_ && plan)) return build_of_updates(shard);
   if (!plan) return std::nullopt;
   auto [first, last] = plan->runs;
   if (last == shard.runs.size()) {

@@ -142,6 +142,7 @@ class shard_view {
     std::size_t count = 0;
     std::size_t live = 0;
     bool outdated = false;  ///< its graph is to be built again, with other parameters
+    bool stays_in_memory = false;  ///< no seal takes it
   };
   struct totals {
     std::uint64_t rows = 0;         ///< live rows

@@ -17,6 +17,14 @@ struct kept_vectors {
   std::vector<float> floats;
 };
 
+bool vectors_intact(const row_run& run, const row_fields& row) {
+  const auto* update = run.updates() ? run.updates()->find(row.seq) : nullptr;
+  if (!update) return run.file()->checksums().vectors_intact(row);
+  auto in_file = row;
+  in_file.seq = update->former;
+  return run.file()->checksums().vectors_intact(in_file);
+}
+
 /// Of one run, whose block is `block`.
 void read_some(const vector_block& block, std::span<found_row* const> rows) {
   std::vector<std::uint32_t> numbers;
@@ -58,7 +66,7 @@ void read_vectors(std::span<found_row* const> rows) {
   }
   for (const auto* found : rows) {
     const auto* file = found->owner ? found->owner->file() : nullptr;
-    if (file && !file->paged() && !file->checksums().vectors_intact(found->row)) file->mapping().guard().mark_damaged();
+    if (file && !file->paged() && !vectors_intact(*found->owner, found->row)) file->mapping().guard().mark_damaged();
   }
 }
 

@@ -30,7 +30,7 @@ std::optional<build_job> shard_core::next_save_job() {
   for (auto& u : units_) {
     if (job_out_ || u.file.empty() || std::exchange(u.saved, true)) continue;
     const auto& file = *u.run->file();
-    if (file.paged() != nullptr || is_spill(u.file)) continue;
+    if (file.paged() != nullptr || is_spill(u.file) || u.updates) continue;
     const bool is_worth_it = file.graph() != nullptr || state_of_spaces(file, config_).any_graph ||
                              file.mapping().bytes().size() >= config_.bounds.cold_bytes_min;
     if (!is_worth_it) continue;

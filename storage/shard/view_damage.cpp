@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/work_limit.hpp"
+#include "storage/segment/payload_file.hpp"
 #include "storage/segment/row_checksums.hpp"
 #include "storage/segment/segment_reads.hpp"
 #include "storage/shard/id_order.hpp"
@@ -22,10 +24,11 @@ bool tests_ids_or_vectors(const filter_clauses& clauses) {
 }
 
 /// The payload index is in memory. If it was built from intact payloads, the rows that it excludes need no check.
-bool hides_no_match(const segment& file, const filter& accept, bool first_page) {
+bool hides_no_match(const row_run& run, const filter& accept, bool first_page) {
   constexpr std::size_t rows_with_index_min = 1024;
+  const auto& file = *run.file();
   const auto& checksums = file.checksums();
-  const auto selected = file.rows() < rows_with_index_min ? nullptr : file.values().select(accept);
+  const auto selected = file.rows() < rows_with_index_min ? nullptr : run.values().select(accept);
   // A later page may have used an older selection, and with it the id order.
   const bool reads_other_keys =
       !first_page || !selected || selected->count >= listed_rows_min || tests_ids_or_vectors(*accept.clauses());
@@ -38,12 +41,20 @@ bool hides_no_match(const segment& file, const filter& accept, bool first_page) 
   selected->for_each([&candidates](std::uint32_t row) { candidates.push_back(row); });
   return (!reads_other_keys || checksums.keys_intact()) && checksums.rows_intact(candidates);
 }
+
+bool within_work_limit(std::uint64_t /*bytes*/) {
+  work_limit::check();
+  return true;
+}
 }  // namespace
 
 std::vector<std::string> damaged_files(const shard_view& view) {
   std::vector<std::string> paths;
-  for (const auto& part : view.parts())
+  for (const auto& part : view.parts()) {
     if (const auto* file = part.rows->file(); file && file->damaged()) paths.push_back(file->mapping().path());
+    if (const auto* updates = part.rows->updates(); updates && updates->mapping().guard().damaged())
+      paths.push_back(updates->mapping().path());
+  }
   return paths;
 }
 
@@ -64,9 +75,11 @@ result<std::vector<found_row>> verified_matching(shard_view::views shards, const
       const auto* file = part.rows->file();
       if (!file) continue;
       const bool is_verified = file->paged() != nullptr;  // block by block, as it was read
-      if (!is_verified && first_or_last && !hides_no_match(*file, accept, after_id.empty()))
+      if (!is_verified && first_or_last && !hides_no_match(*part.rows, accept, after_id.empty()))
         file->mapping().guard().mark_damaged();
       damaged = damaged || file->damaged();
+      if (const auto* updates = part.rows->updates())
+        damaged = damaged || !(first_or_last ? updates->verify(within_work_limit) : updates->mapping().check());
     }
   if (damaged) return segment_reads::refusal();
   return page;

@@ -17,6 +17,7 @@ FILES = {
     "hints": [
         "*/*.copy",
         "{tenant}/*/*/*.index",
+        "{tenant}/*/*/*.payloads",
         *(f"*/kv/{name}" for name in ("OPTIONS-*", "IDENTITY", "SYNCED")),
         *(f"_node/{name}" for name in ("format_version", "damage_reports", "known_peers.json", "hub_protocol")),
     ],

@@ -21,7 +21,7 @@ from backup_steps import (
 )
 from cluster_nodes import PATIENCE, Cluster
 from cypher_client import RefusedError
-from disk_collections import PAGED, metric
+from disk_collections import PAGED, embeddings, metric, packed
 from document_library import Library
 from embedding_server import embedding
 from feature_deployment import MARKER, OPERATOR, PLAN_BYTES, POINTS, Tenant
@@ -278,6 +278,27 @@ def forks(tenant):
         set_quota(tenant, quota_of(tenant))
 
 
+def payload_updates(tenant):
+    """Just large enough to run in steps, and so to keep its rows. That quota has no room for it."""
+    api, path, count = Qdrant(tenant.client()), "/collections/tagged", 1100 * ("quotas" not in tenant.features)
+    api.ok("PUT", path, {"vectors": {"size": 2048, "distance": "Euclid"}})
+    points = [{"id": n, "vector": packed(vector), "payload": {"n": n}} for n, vector in enumerate(embeddings(count, 2048))]
+    for first in range(0, count, 100):
+        api.ok("PUT", f"{path}/points", {"points": points[first : first + 100]})
+    api.client.seal("tagged")
+    everything = {"must": [{"key": "n", "range": {"gte": 0}}]}
+    api.ok("POST", f"{path}/points/payload", {"filter": everything, "payload": {"text": MARKER}})
+    if "erasure" in (yield):
+        assert tenant.client().get(path).status == 404
+        return
+    api, marked = Qdrant(tenant.client()), {"must": [{"key": "text", "match": {"value": MARKER}}]}
+    assert api.ok("POST", f"{path}/points/count", {"filter": marked})["count"] == count
+    for point in points[::500]:
+        (hit,) = api.ok("POST", f"{path}/points/query", {"query": point["vector"], "limit": 1, "with_payload": True})["points"]
+        assert hit["payload"] == point["payload"] | {"text": MARKER}
+    api.client.ok("DELETE", f"{path}?purge=true")
+
+
 def backups(tenant):
     saved, backup = tenant.state, back_up(tenant.client(), format="json")
     yield
@@ -453,6 +474,7 @@ FEATURES = {
     "archived_snapshots": Feature(archived_snapshots),
     "deleted_collections": Feature(deleted_collections),
     "forks": Feature(forks),
+    "payload_updates": Feature(payload_updates),
     "backups": Feature(backups),
     "shared_backups": Feature(backups, ("shared_backups",)),
     "incremental_backups": Feature(incremental_backups),

@@ -26,7 +26,7 @@ def fill(client, points=POINTS, **settings):
 
 
 def rows_carried(node):
-    return sum(e["rows"] for e in node.log_events() if e.get("message") == "a segment was built on the graph of a backup")
+    return sum(e["rows"] for e in node.log_events() if e.get("message") == "a segment was built on the graph of a backup or clone")
 
 
 def has_carried(node, rows):

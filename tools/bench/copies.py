@@ -1,7 +1,7 @@
-"""What it costs to copy a collection, against its import.
+"""What it costs to copy a collection, or to set a key on all of its points, against its import.
 
-BENCH_ROWS chunks of BENCH_DIMENSION dimensions, in the files of BENCH_FILES (plain, encrypted). BENCH_BASE names
-another build directory to measure in the same run; it makes no forks.
+BENCH_ROWS chunks of BENCH_DIMENSION dimensions, in the files of BENCH_FILES (plain, encrypted). BENCH_STEPS names
+the steps after the import. BENCH_BASE names another build directory to measure in the same run; it makes no forks.
 """
 
 import json
@@ -43,8 +43,30 @@ def clone(node: Any) -> str:
     return "c"
 
 
+def snapshot(node: Any) -> str:
+    node.call("POST", "/collections/c/snapshot")
+    return "c"
+
+
+def set_key(node: Any) -> str:
+    everything = {"must_not": [{"is_empty": {"key": "content"}}]}
+    body = {"filter": everything, "patch": {"reviewed": True}, "with_results": False}
+    if (updated := node.call("POST", "/collections/c/vectors/bulk_update_metadata", body)["updated"]) != ROWS:
+        raise SystemExit(f"set_key: {updated} points were updated")
+    return "c"
+
+
 # In this order, or the clone would copy the fork, too.
-COPIES: dict[str, Callable[[Any], str]] = {"clone": clone, "fork": fork}
+STEPS: dict[str, Callable[[Any], str]] = {"clone": clone, "fork": fork, "snapshot": snapshot, "set_key": set_key}
+
+
+def rest(node: Any) -> None:
+    """Until the node has taken next to no CPU for longer than it defers any work."""
+    while True:
+        before = node.cpu_seconds()
+        time.sleep(7)
+        if node.cpu_seconds() - before < 0.3:
+            return
 
 
 def written_bytes(node: Any) -> int:
@@ -56,20 +78,22 @@ def disk_bytes(node: Any) -> float:
 
 
 def measure(node: Any, make: Callable[[Any], str], queries: Any, nearest: Any) -> dict[str, float]:
-    """The seconds end with the answer to a first search; CPU and writes when it is indexed; disk, compacted."""
+    """The seconds end with the answer to a first search; CPU and writes when it rests; disk, after a full compaction."""
     cpu, written, disk, began = node.cpu_seconds(), written_bytes(node), disk_bytes(node), time.perf_counter()
     name = make(node)
     searches = [{"vector": packed(query), "limit": 10} for query in queries]
     node.call("POST", f"/collections/{name}/search", searches[0])
     seconds = time.perf_counter() - began
-    seal(node, name)
+    rest(node)
     cpu, written = node.cpu_seconds() - cpu, written_bytes(node) - written
     answers = (node.call("POST", f"/collections/{name}/search", search)["results"] for search in searches)
     hits = sum(len({int(hit["id"]) for hit in found} & set(best)) for found, best in zip(answers, nearest, strict=True))
+    before_compaction = node.cpu_seconds()
     compact(node, OPERATOR)
     return {
         "seconds": seconds,
         "cpu_seconds": cpu,
+        "compaction_cpu_seconds": node.cpu_seconds() - before_compaction,
         "written_mib": written / 2**20,
         "disk_mib": (disk_bytes(node) - disk) / 2**20,
         "recall_at_10": hits / (10 * QUERIES),
@@ -79,6 +103,7 @@ def measure(node: Any, make: Callable[[Any], str], queries: Any, nearest: Any) -
 def main() -> None:
     report = Report("copies", f"{ROWS:,} chunks of {DIMENSION} dimensions, two cores")
     builds = {"this": harness.BUILD} | ({"base": base} if (base := os.environ.get("BENCH_BASE")) else {})
+    wanted = os.environ.get("BENCH_STEPS", ",".join(STEPS)).split(",")
     vectors, queries = vectors_of(ROWS, DIMENSION, 1), vectors_of(QUERIES, DIMENSION, 2)
     nearest = numpy.argsort(-(queries @ vectors.T))[:, :10].tolist()
 
@@ -93,7 +118,7 @@ def main() -> None:
         for name, build in builds.items():
             for files in FILES:
                 with node_of(build, files, *settings, environment=ENVIRONMENT, headers=OPERATOR) as node:
-                    for step, make in ({"import": load} | COPIES).items():
+                    for step, make in ({"import": load} | {step: STEPS[step] for step in wanted}).items():
                         node.headers = acting(1)
                         if name == "this" or step != "fork":
                             report.row(build=name, files=files, step=step, **measure(node, make, queries, nearest))

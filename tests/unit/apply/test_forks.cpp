@@ -177,6 +177,58 @@ TEST_CASE("forks: a link that is on loan is not released") {
   CHECK((w.links().size() == 1 && *lend(file) != number));
 }
 
+TEST_CASE("references: a shard's own link is lent until it is retired") {
+  fork_world w;
+  w.share_vectors();
+  const auto file = w.links().front().number;
+  const auto lend = [&] { return value_sharing(w.kv()).lend(w.prefix(w.docs), file, w.prefix(w.docs)); };
+  w.release_links(w.docs);
+  auto loan = lend();
+  REQUIRE(loan != nullptr);
+  w.run(w.docs, delete_collection_op{});
+  w.release_links(w.docs);
+  CHECK((*loan == file && w.links().size() == 1));
+  loan.reset();
+  w.release_links(w.docs);
+  CHECK((w.links().empty() && lend() == nullptr));
+}
+
+TEST_CASE("references: a write that keeps a point's vectors writes none, and one that changes them does") {
+  fork_world w, plain;
+  w.share_vectors();
+  std::vector<point> same, changed;
+  for (int n = 1; n < fork_world::rows; n += 2) {
+    same.push_back(fork_world::row(n, 0));
+    same.back().payload = "{}";
+    changed.push_back(fork_world::row(n - 1, 1));
+  }
+  const auto logged_by = [](fork_world& world, const std::vector<point>& points) {
+    const auto before = world.kv().stats().wal_bytes_total;
+    world.run(world.docs, upsert(points));
+    return world.kv().stats().wal_bytes_total - before;
+  };
+  CHECK(logged_by(w, same) + same.size() * fork_world::dimension * 3 < logged_by(plain, same));
+  CHECK(logged_by(w, changed) == logged_by(plain, changed));
+  w.release_links(w.docs);
+  w.reopen();
+  CHECK((w.contents(w.docs) == plain.contents(plain.docs)));
+}
+
+TEST_CASE("forks: a single node overwrites a lost point of a source, and the fork keeps the loss") {
+  fork_world w;
+  w.share_vectors();
+  const auto fork = w.begin_fork(w.docs, "fork");
+  for (const auto& file : std::filesystem::directory_iterator(w.directory() / "_node" / "kv"))
+    if (file.path().filename().string().starts_with("shard-")) std::filesystem::resize_file(file.path(), 0);
+  const auto overwrite = encode_entry(entry(w.tenant, w.docs, upsert({fork_world::row(7, 1)})));
+  committed_entry alone{log_index(w.machine().applied().value + 1), overwrite};
+  alone.refusable = true;
+  CHECK(w.machine().apply({alone})->outcomes.front().code == ec::ok);
+  std::string value;
+  CHECK(w.kv().get(kv_family::points, w.keys.point(w.docs, {}, "7"), value).has_value());
+  CHECK(w.kv().get(kv_family::points, w.keys.point(fork, {}, "7"), value).has_error());
+}
+
 TEST_CASE("forks: a refusal changes nothing") {
   fork_world w;
   const auto size = w.billed();

@@ -13,7 +13,7 @@ t = executable('test_shard',
   custom_target(kwargs: core_unit, output: 'reuse.unity.cpp', input: ['test_link_reuse.cpp', 'test_text_reuse.cpp']),
   custom_target(kwargs: core_unit, output: 'seal_policy.unity.cpp', input: ['test_seal_policy.cpp']),
   'test_indexed_reads.cpp', 'test_offload_formats.cpp', 'test_paged_builds.cpp', 'test_paged_reads.cpp',
-  'test_paged_segments.cpp', 'test_upkeep.cpp',
+  'test_paged_segments.cpp', 'test_updated_rows.cpp', 'test_upkeep.cpp',
   dependencies: [offloaded_objects_dep, apply_dep, shard_dep, test_dep], include_directories: root_inc,
   cpp_args: '-DWAGGLE_GOLDEN="tests/golden"')
 test('shard', t, timeout: 900, workdir: meson.project_source_root())

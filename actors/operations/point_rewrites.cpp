@@ -245,7 +245,7 @@ reply<void> rewrite_matches(write_run& run, const point_rewrite& rewrite) {
   auto matches = co_await select_matches(run, unchecked, 0);
   if (!matches) co_return matches.error();
   auto steps = steps_of(run, rewrite);
-  if (rewrite.of_payloads && !matches->has_read_all()) {
+  if (rewrite.of_payloads && !(matches->has_read_all() && matches->fits_single_entry())) {
     payload_staging staging(run, rewrite, run.reader, false, steps.next_name());
     auto writing = staging.write({}, &*matches);
     auto left = co_await std::move(writing);

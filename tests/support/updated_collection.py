@@ -98,5 +98,6 @@ class UpdatedCollection:
                 (hit,) = api.ok("POST", f"{DOCS}/points/query", query | more | {"params": {"exact": True}})["points"]
                 stored = api.client.ok("GET", f"{DOCS}/vectors/{n}")
                 assert (hit["id"], hit["payload"], hit["version"]) == (n, self.payloads[n], stored["version"])
-                for vector in (hit["vector"][""] if self.named else hit["vector"], stored["vector"]):
+                shown = hit["vector"][""] if isinstance(hit["vector"], dict) else hit["vector"]
+                for vector in (shown, stored["vector"]):
                     assert np.array_equal(np.array(vector, "<f4"), self.vectors[n])

@@ -6,7 +6,7 @@
 #include <fstream>
 
 #include "paged_world.hpp"
-#include "storage/segment/index_file.hpp"
+#include "storage/apply/records.hpp"
 #include "storage/segment/segment_file.hpp"
 #include "storage/shard/updated_run.hpp"
 #include "storage/shard/view_damage.hpp"
@@ -14,7 +14,7 @@
 namespace waggle::test {
 namespace {
 
-bool any_version(seq_no /*version*/) { return true; }
+constexpr auto any_version = [](seq_no /*version*/) { return true; };
 
 /// A sealed shard, loaded again after two updates of its payloads with some new rows in and between them.
 struct updated_shard {

@@ -58,7 +58,7 @@ def test_the_segment_stays_and_no_vector_is_written(make_node, tmp_path, shape):
     docs.check()
     docs.wait_until_ready()
     assert (segment_files(node), payloads.stat().st_mtime_ns) == (files, written)
-    assert docs.client.ok("GET", DOCS)["indexed_vectors_count"] > 0.95 * ROWS
+    assert docs.api.ok("GET", DOCS)["indexed_vectors_count"] > 0.95 * ROWS
 
     docs.client.seal("docs")
     assert not payload_files(node)

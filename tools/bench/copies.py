@@ -78,7 +78,7 @@ def disk_bytes(node: Any) -> float:
 
 
 def measure(node: Any, make: Callable[[Any], str], queries: Any, nearest: Any) -> dict[str, float]:
-    """The seconds end with the answer to a first search; CPU and writes when it rests; disk, after a full compaction."""
+    """The seconds end with a first search's answer; CPU and writes when it rests; disk, after a full compaction."""
     cpu, written, disk, began = node.cpu_seconds(), written_bytes(node), disk_bytes(node), time.perf_counter()
     name = make(node)
     searches = [{"vector": packed(query), "limit": 10} for query in queries]

@@ -16,16 +16,14 @@
 namespace waggle {
 namespace {
 
-/// A segment file's name begins with its range of seqs. Those of its payload file come later.
-bool may_hold_row(const std::filesystem::path& file, seq_no row) {
+/// A segment file's name begins with its first seq. A later version may have kept the vectors of one of its rows.
+bool may_hold_vectors(std::string_view name, seq_no row) {
   constexpr std::size_t digits = 16;
-  const auto name = file.filename().string();
-  if (name.size() <= 2 * digits) return false;
-  std::uint64_t first = 0, last = 0;
-  const auto from = name.substr(0, digits), to = name.substr(digits + 1, digits);
+  if (name.size() <= 2 * digits || !name.ends_with(".segment")) return false;
+  std::uint64_t first = 0;
+  const auto from = name.substr(0, digits);
   std::from_chars(from.data(), from.data() + from.size(), first, 16);
-  std::from_chars(to.data(), to.data() + to.size(), last, 16);
-  return first <= row.value && (row.value <= last || row <= last_updated_version(file));
+  return first <= row.value;
 }
 
 class segment_vectors final : public vector_source {
@@ -45,7 +43,8 @@ class segment_vectors final : public vector_source {
     for (int pass = 0; pass < 2; ++pass) {
       std::error_code failed, missing;
       for (std::filesystem::directory_iterator it(directory, failed), end; !failed && it != end; it.increment(failed))
-        if (may_hold_row(it->path(), record->seq) && !std::filesystem::equivalent(it->path(), link, missing) &&
+        if (may_hold_vectors(it->path().filename().string(), record->seq) &&
+            !std::filesystem::equivalent(it->path(), link, missing) &&
             read_from(it->path().string(), shard, record->seq, extent, to))
           return true;
     }

@@ -66,20 +66,23 @@ result<std::string> state_machine::runner::fork_step(shard_id shard, const std::
   auto page = read_stored_page(tx_.overlay, theirs, from, fork_step_max);
   if (!page) return page.error();
   fork_writer writer(tx_.overlay, keys_, collection_->id, shard);
+  std::string whole;
   for (auto& [id, stored] : page->by_id) {
-    const unresolved_point one(stored);
-    const auto record = decode_point(id, one.whole);
+    const auto reference = value_reference::decode(stored);
+    if (reference) reference->expand(whole);
+    const auto record = decode_point(id, reference ? whole : stored);
     if (!record) return record.error();
     if (record->seq > task.last_seqs[shard.value]) continue;
     if (auto indexed = writer.index(*record); !indexed) return indexed.error();
-    if (auto shared =
-            one.reference ? tx_.loans.refer(machine_.kv_, theirs, *one.reference, ours, one.whole) : std::nullopt) {
+    if (!reference) {
+      writer.put(id, std::move(stored));
+    } else if (auto shared = tx_.loans.refer(machine_.kv_, theirs, *reference, ours, whole)) {
       tx_.overlay.put_reference(ours + id, std::move(*shared));
-      continue;
+    } else {
+      auto resolved = tx_.overlay.get(kv_family::points, theirs + id);
+      if (!resolved || !*resolved) return resolved ? failure(ec::corrupt_data) : resolved.error();
+      writer.put(id, std::move(**resolved));
     }
-    auto copy = one.reference ? read_resolved_point(tx_.overlay, theirs + id) : std::move(stored);
-    if (!copy) return copy.error();
-    writer.put(id, std::move(*copy));
   }
   tx_.has_task_step = true;
   return std::move(page->until);

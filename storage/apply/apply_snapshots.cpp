@@ -137,25 +137,23 @@ result<void> state_machine::runner::end_snapshot_task() {
 result<std::string> state_machine::runner::copy_step(const snapshot_progress& at, holding most) {
   const auto& task = *collection_->task;
   const auto live = keys_.point(collection_->id, at.shard, "");
-  // Release 0.3.0 would delete a file that only a snapshot refers to.
-  const bool shares = entry_.in_current_format;
-  auto page = shares ? read_stored_page(tx_.overlay, live, at.from, most)
-                     : read_step_page(tx_.overlay, live, at.from, "", most);
+  // The vectors are read although they stay in their files, so that no snapshot lacks some unnoticed.
+  auto page = read_step_page(tx_.overlay, live, at.from, "", most);
   if (!page) return page.error();
-  for (auto& [id, stored] : page->by_id) {
-    const unresolved_point one(stored);
-    const auto record = decode_point(id, one.whole);
+  // Release 0.3.0 would delete a file that only a snapshot refers to.
+  const auto stored = entry_.in_current_format ? read_stored_page(tx_.overlay, live, at.from, most) : step_page();
+  if (!stored) return stored.error();
+  for (auto& [id, bytes] : page->by_id) {
+    const auto record = decode_stored_point(id, bytes);
     if (!record) return record.error();
     if (record->seq > task.last_seqs[at.shard.value]) continue;
     auto key = keys_.snapshot_point(collection_->id, at.shard, task.snapshot, id);
-    if (auto shared = shares && one.reference ? tx_.loans.refer(machine_.kv_, live, *one.reference, live, one.whole)
-                                              : std::nullopt) {
+    const auto found = record->missing.by_name.empty() ? stored->by_id.find(id) : stored->by_id.end();
+    const auto reference = found != stored->by_id.end() ? value_reference::decode(found->second) : std::nullopt;
+    if (auto shared = reference ? tx_.loans.refer(machine_.kv_, live, *reference, live, bytes) : std::nullopt)
       tx_.overlay.put_reference(std::move(key), std::move(*shared));
-      continue;
-    }
-    auto copy = one.reference ? read_resolved_point(tx_.overlay, live + id) : std::move(stored);
-    if (!copy) return copy.error();
-    tx_.overlay.put(kv_family::points, std::move(key), std::move(*copy));
+    else
+      tx_.overlay.put(kv_family::points, std::move(key), std::move(bytes));
   }
   tx_.has_task_step = true;
   return std::move(page->until);

@@ -5,15 +5,19 @@
 #include "base/checksum.hpp"
 #include "base/time_slice.hpp"
 #include "storage/apply/nearby_points.hpp"
+#include "storage/kv/damage_registry.hpp"
 #include "storage/kv/stored_references.hpp"
 #include "storage/kv/value_sharing.hpp"
 
 namespace waggle {
 namespace {
 
+/// Zeros may stand for what is lost.
 bool has_extents_of(const value_reference& reference, std::string_view whole) {
   return std::ranges::all_of(reference.extents, [whole](const value_reference::extent& one) {
-    return one.position + one.size <= whole.size() && crc32c(whole.substr(one.position, one.size)) == one.crc;
+    const auto bytes = whole.substr(std::min<std::size_t>(one.position, whole.size()), one.size);
+    return bytes.size() == one.size && bytes.find_first_not_of('\0') != std::string_view::npos &&
+           crc32c(bytes) == one.crc;
   });
 }
 
@@ -32,7 +36,8 @@ std::optional<std::string> file_loans::refer(kv_store& kv, std::string_view from
 
 void file_loans::keep_references(kv_store& kv, write_overlay& batch, const shard_key& shard,
                                  std::vector<std::string> ids) {
-  if (ids.empty()) return;
+  // The vectors may have been read around a broken link.
+  if (ids.empty() || kv.damage().has(damage_kind::corrupt_file, shard.owner, shard.collection)) return;
   const auto keys = tenant_keyspace::of_verified_owner(shard.owner);
   const auto prefix = keys.point(shard.collection, shard.shard, "");
   if (!value_sharing(kv).has_links(prefix.substr(0, shard_prefix_bytes))) return;

@@ -4,7 +4,6 @@
 #include <string>
 
 #include "storage/apply/keyspace.hpp"
-#include "storage/apply/records.hpp"
 #include "storage/apply/stored_point.hpp"
 #include "storage/apply/tenant_record.hpp"
 #include "storage/apply/write_overlay.hpp"
@@ -39,29 +38,6 @@ inline result<step_page> read_stored_page(const write_overlay& store, const std:
                                           const std::string& from, holding most) {
   const stored_references unresolved;
   return read_step_page(store, prefix, from, "", most);
-}
-
-/// One record of such a page.
-struct unresolved_point {
-  explicit unresolved_point(std::string_view stored) : reference(value_reference::decode(stored)) {
-    if (reference) reference->expand(expanded_);
-    whole = reference ? expanded_ : stored;
-  }
-  unresolved_point(const unresolved_point&) = delete;
-  unresolved_point& operator=(const unresolved_point&) = delete;
-
-  std::optional<value_reference> reference;
-  std::string_view whole;  ///< with zeros for what the reference stands for
-
- private:
-  std::string expanded_;
-};
-
-/// Of a point that such a page has as a reference, where its file cannot be lent.
-inline result<std::string> read_resolved_point(const write_overlay& store, const std::string& key) {
-  auto resolved = store.get(kv_family::points, key);
-  if (!resolved || !*resolved) return resolved ? failure(ec::corrupt_data) : resolved.error();
-  return std::move(**resolved);
 }
 
 }  // namespace waggle

@@ -80,8 +80,8 @@ result<void> scan_references(rocks_database& in, const std::string& shard, const
   });
 }
 
-/// Makes each of a shard's points refer to the present files, or to none. A snapshot's whole records stay whole,
-/// because release 0.3.0 would delete a file that only they need.
+/// Makes each of a shard's points refer to the present files, or to none. Likewise a snapshot's references; its whole
+/// records stay a second copy.
 class reference_writer {
  public:
   reference_writer(rocks_database& in, const std::string& shard, const sorted_links& links,

@@ -116,6 +116,7 @@ class paged_opener {
     result<std::unique_ptr<block_reader>> blocks =
         block_reader::of(blocks_in(file_), std::move(checksums), covered_bytes, owner, cache);
     if (!blocks) return blocks.error();
+    opened_.identity = crc32c(headers_);
     opened_.paged = std::make_shared<const paged_sections>(opened_.mapping, std::move(*blocks), std::move(resident_));
     return std::move(opened_);
   }

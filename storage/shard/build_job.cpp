@@ -53,23 +53,32 @@ std::size_t build_job::rows() const {
   return rows;
 }
 
+std::vector<const row_run*> build_job::updated_runs() const {
+  std::vector<const row_run*> runs;
+  for (const auto* some : {&sources_, &updated_})
+    for (const auto& source : *some)
+      if (source.run->updates()) runs.push_back(source.run.get());
+  return runs;
+}
+
 std::vector<picked_row> build_job::live_rows() const {
   std::vector<picked_row> rows;
   const bool continues = std::ranges::any_of(sources_, &source::keeps_links);
   for (const auto& source : sources_) {
     end_slice_if_over();
+    const auto* updates = source.run->updates();
     for_each_stretch(*source.run, source.rows, [&](const row_run::stretch& s, std::size_t n) {
       // A row may go at whatever seq it died: no view that is published after the install can see it.
       for (std::size_t i = 0; i < n; ++i)
-        if (continues && dead_by_ ? s.visible(i, *dead_by_) : s.deleted_at(i) == 0)
+        if ((continues && dead_by_ ? s.visible(i, *dead_by_) : s.deleted_at(i) == 0) && !(updates && updates->at(s.first + i)))
           rows.push_back({source.run.get(), static_cast<std::uint32_t>(s.first + i)});
     });
   }
-  for (const auto& source : updated_) {
-    const auto liveness = source.run->stretch_at(0);
+  for (const auto* run : updated_runs()) {
+    const auto liveness = run->stretch_at(0);
     const auto middle = static_cast<std::ptrdiff_t>(rows.size());
-    for (const auto& one : source.run->updates()->rows_in(target_.range))
-      if (liveness.deleted_at(one.row) == 0) rows.push_back({source.run.get(), one.row});
+    for (const auto& one : run->updates()->rows_in(target_.range))
+      if (liveness.deleted_at(one.row) == 0) rows.push_back({run, one.row});
     end_slice_if_over();
     std::ranges::inplace_merge(rows, rows.begin() + middle, {}, [](const picked_row& r) { return r.source->keys(r.number).seq; });
   }
@@ -98,8 +107,9 @@ result<bool> build_job::write(const std::string& path, built_segment& built, con
   const bool continues = std::ranges::any_of(sources_, &source::keeps_links);
   for (const auto& source : sources_) {
     if (const auto* file = source.run->file()) reuse.offer(*files.emplace_back(file), source.keeps_links);
-    if (updated_.empty()) texts.push_back(text_index_of(*source.run));  // postings are copied in the order of their rows
+    texts.push_back(text_index_of(*source.run));
   }
+  if (!updated_runs().empty()) texts.clear();  // postings are copied in the order of their rows
   for (const auto& source : updated_) files.push_back(source.run->file());
   if (rows.empty()) return false;
   for (const auto& donor : donors_)
@@ -142,7 +152,7 @@ result<bool> build_job::write(const std::string& path, built_segment& built, con
 /// An updated run has payload indexes of its own, in place of its file's.
 result<void> build_job::declare_indexes(const segment& file, const std::atomic<bool>& cancel) const {
   const auto& run = *sources_.front().run;
-  const auto of_file = run.updates() ? std::vector<declared_index>() : config_.indexes;
+  const auto of_file = run.updates() && kind_ != job_kind::build ? std::vector<declared_index>() : config_.indexes;
   bool done = true;
   for (const auto& space : file.spaces()) done = done && space->values().declare(of_file, cancel);
   done = done && file.values().declare(of_file, cancel);

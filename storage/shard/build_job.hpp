@@ -49,7 +49,7 @@ class build_job {
   void begin_with(graph_pieces graph) { carried_ = std::move(graph); }
   /// Sealed runs beside the sources, whose dead rows may have the vectors of this build's rows.
   void borrow_links_from(std::vector<source> donors) { donors_ = std::move(donors); }
-  /// Sealed runs whose payload files may have versions of the target's range. They also lend their links.
+  /// Sealed runs beside the sources, whose payload files may have versions of the target's range. They also lend their links.
   void take_updated_rows_from(std::vector<source> updated) { donors_ = updated_ = std::move(updated); }
   /// In a build that continues a graph, rows that die after `seq` stay in the file: their successors will want their links.
   void keep_rows_deleted_after(seq_no seq) { dead_by_ = seq.value; }
@@ -63,6 +63,8 @@ class build_job {
   result<built_segment> run(const std::atomic<bool>& cancel) const;
 
  private:
+  /// Those of `sources_` and `updated_` that have a payload file.
+  std::vector<const row_run*> updated_runs() const;
   std::vector<picked_row> live_rows() const;
   result<void> declare_indexes(const segment& file, const std::atomic<bool>& cancel) const;
   /// Null if no row is alive.

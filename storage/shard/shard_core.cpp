@@ -397,10 +397,10 @@ void shard_core::install(built_segment built) {
     if (built.file && !in_use && built.kind == job_kind::build) obsolete_.push_back(built.ref.file);
     return;
   }
-  if (first->reserves) return install_updates(first, built);
   const auto last = first + static_cast<std::ptrdiff_t>(built.sources.size());
   for (auto u = first; u != last; ++u)
     if (!u->file.empty() && u->file != built.ref.file) obsolete_.push_back(u->file);
+  if (std::ranges::any_of(first, last, &unit::reserves)) return install_updates(first, last, built);
   if (!built.file) {
     units_.erase(first, last);
     return;

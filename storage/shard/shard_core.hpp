@@ -164,7 +164,7 @@ class shard_core {
   std::optional<build_job> next_build(write_pace pace);
   bool must_rewrite_updates(const shard_outline& shard) const;
   build_job build_of_updates(const shard_outline& shard);
-  void install_updates(std::vector<unit>::iterator reserving, const built_segment& built);
+  void install_updates(std::vector<unit>::iterator first, std::vector<unit>::iterator last, const built_segment& built);
   void adopt(segment_ref ref, std::shared_ptr<const segment> file);
   static void carry_over_deletes(const unit& from, unit& to);
   std::vector<seq_range> missing_ranges() const;

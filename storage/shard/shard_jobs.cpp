@@ -89,13 +89,23 @@ bool shard_core::has_build_at(write_pace pace) const {
   return must_rewrite_updates(shard) || plan_job(shard, pace).has_value();
 }
 
+/// One merge from the first updated segment to the last reserved range keeps all links. Where that would be too large,
+/// the first range gets a segment of its own, and the others lend theirs.
 build_job shard_core::build_of_updates(const shard_outline& shard) {
-  const auto& reserving = *std::ranges::find_if(units_, &unit::reserves);
-  std::vector<build_job::source> updated;
-  for (std::size_t i = 0; i < units_.size(); ++i)
-    if (units_[i].updates) updated.push_back({units_[i].run, units_[i].rows, shard.runs[i].linked});
-  build_job job(job_kind::build, config_, {file_name(reserving.range, ++files_made_, config_.hnsw), reserving.range},
-                {{reserving.run, reserving.rows}});
+  auto first = std::ranges::find_if(units_, [](const unit& u) { return u.updates != nullptr; });
+  auto last = std::find_if(units_.rbegin(), units_.rend(), [](const unit& u) { return u.reserves; }).base();
+  std::size_t live = 0;
+  for (auto u = first; u != last; ++u) live += u->live();
+  if (live > config_.bounds.segment_rows_max || std::ranges::any_of(first, last, &unit::incomplete)) {
+    first = std::ranges::find_if(units_, &unit::reserves);
+    last = first + 1;
+  }
+  std::vector<build_job::source> sources, updated;
+  for (auto u = units_.begin(); u != units_.end(); ++u)
+    if (const bool is_source = u >= first && u < last; is_source || u->updates)
+      (is_source ? sources : updated).push_back({u->run, u->rows, shard.runs[u - units_.begin()].linked});
+  const seq_range range{first->range.first, std::prev(last)->range.last};
+  build_job job(job_kind::build, config_, {file_name(range, ++files_made_, config_.hnsw), range}, std::move(sources));
   job.take_updated_rows_from(std::move(updated));
   return job;
 }

@@ -1,5 +1,5 @@
 // The rows of a shard whose payload updates have kept their places (ADR 0143). A unit reserves the range of their
-// versions, until a build gives that range a segment of its own.
+// versions, until a build writes them into a segment that covers it.
 #include <algorithm>
 #include <utility>
 
@@ -59,39 +59,45 @@ std::pair<shard_core::unit*, std::size_t> shard_core::find_row(seq_no seq) {
 
 void shard_core::rewrite_updates() { rewrites_updates_ = std::ranges::any_of(units_, &unit::reserves); }
 
-/// Earlier views go on showing the rows in their former places, so those runs are replaced, not marked.
-void shard_core::install_updates(std::vector<unit>::iterator reserving, const built_segment& built) {
-  const bool is_last = std::ranges::count_if(units_, &unit::reserves) == 1;
+/// Earlier views go on showing the rows in their former places, so a run that stays is replaced, not marked.
+void shard_core::install_updates(std::vector<unit>::iterator first, std::vector<unit>::iterator last,
+                                 const built_segment& built) {
+  const bool ends_updates = std::ranges::none_of(last, units_.end(), &unit::reserves);
   std::optional<unit> made;
-  if (built.file) carry_over_deletes(*reserving, made.emplace(sealed_unit(built.ref, built.file, nullptr)));
-  for (auto& u : units_) {
-    if (!u.updates) continue;
-    const auto& before = *u.run->as_sealed();
-    auto after = sealed_unit({u.file, u.range}, before.shared_file(), is_last ? nullptr : u.updates);
-    carry_over_deletes(u, after);
+  if (built.file) made = sealed_unit(built.ref, built.file, nullptr);
+  for (auto u = units_.begin(); u != units_.end(); ++u) {
+    if (!u->updates) continue;
+    const auto& before = *u->run->as_sealed();
     const auto liveness = before.stretch_at(0);
-    for (const auto& one : u.updates->rows_in(reserving->range)) {
-      if (liveness.deleted_at(one.row) == 0) {
-        count_row(before, one.row, false);
-        after.run->mark_deleted(one.row, last_seq_.value);
-        ++after.dead;
-      } else if (const auto row = made ? built.file->find(one.version) : std::nullopt) {
-        made->run->mark_deleted(*row, liveness.deleted_at(one.row));
+    const auto moved = u->updates->rows_in(built.ref.range);
+    for (const auto& one : moved) {
+      const auto deleted_at = liveness.deleted_at(one.row);
+      if (const auto row = made && deleted_at != 0 ? built.file->find(one.version) : std::nullopt) {
+        made->run->mark_deleted(*row, deleted_at);
         ++made->dead;
       }
     }
+    if (u >= first && u < last) continue;
+    auto after = sealed_unit({u->file, u->range}, before.shared_file(), ends_updates ? nullptr : u->updates);
+    carry_over_deletes(*u, after);
+    for (const auto& one : moved) {
+      if (liveness.deleted_at(one.row) != 0) continue;
+      count_row(before, one.row, false);
+      after.run->mark_deleted(one.row, last_seq_.value);
+      ++after.dead;
+    }
     if (before.rewrite_requested()) after.run->as_sealed()->request_rewrite();
-    if (is_last) obsolete_.push_back(payload_file_of(u.file));
-    u = std::move(after);
+    if (ends_updates) obsolete_.push_back(payload_file_of(u->file));
+    *u = std::move(after);
   }
-  count_live_rows(*reserving, false);
-  if (made) {
-    count_live_rows(*made, true);
-    *reserving = std::move(*made);
-  } else {
-    units_.erase(reserving);
+  for (auto u = first; u != last; ++u) {
+    count_live_rows(*u, false);
+    if (made) carry_over_deletes(*u, *made);
   }
-  if (is_last) rewrites_updates_ = false;
+  if (made) count_live_rows(*made, true);
+  const auto place = units_.erase(first, last);
+  if (made) units_.insert(place, std::move(*made));
+  if (ends_updates) rewrites_updates_ = false;
 }
 
 }  // namespace waggle

@@ -10,7 +10,7 @@ from cluster_nodes import Cluster
 from disk_collections import PAGED, metric, segment_files
 from node import TENANT
 from scrubbing import flip, scrub
-from shared_vectors import logged, wait_until_shared
+from shared_vectors import links, logged, wait_until_shared
 from updated_collection import DIMENSION, DOCS, ROWS, UpdatedCollection, payload_files
 
 VECTOR_BYTES = 4 * ROWS * DIMENSION
@@ -114,6 +114,22 @@ def test_a_damaged_or_lost_file_gives_no_wrong_answer(node):
     node.kill9()
     shutil.rmtree(node.data_dir / TENANT)
     docs.client = node.start().client()
+    docs.check()
+
+
+def test_updated_points_survive_the_loss_of_the_stores_link(node):
+    docs = UpdatedCollection(node.client())
+    compact(docs.client)
+    docs.api.ok("POST", f"{DOCS}/points/payload", {"points": [3], "payload": {"tag": "alone"}})
+    docs.payloads[3] |= {"tag": "alone"}
+    node.stop()
+    for link in links(node):
+        link.unlink()
+    docs.client = node.start().client()
+    docs.set({"tag": "second"}, 0, 1, 2, 4, 5)
+    docs.check()
+    Cluster.wait_until(lambda: docs.client.ok("GET", "/health")["status"] == "healthy")
+    crash(node, docs)
     docs.check()
 
 

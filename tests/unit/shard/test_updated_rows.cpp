@@ -20,7 +20,9 @@ constexpr auto any_version = [](seq_no /*version*/) { return true; };
 struct updated_shard {
   static constexpr std::uint64_t sealed_rows = 900;
 
-  explicit updated_shard(const disk_world& world, bool cold = false) : core(config_in(world)) {
+  /// With a `merged_rows_max` below its size, each reserved range gets a segment of its own.
+  explicit updated_shard(const disk_world& world, bool cold = false, std::size_t merged_rows_max = 10'000)
+      : core(config_in(world)) {
     for (std::uint64_t n = 0; n < sealed_rows; ++n) REQUIRE(core.insert(fresh()).has_value());
     core.freeze();
     build_all(core);
@@ -31,7 +33,7 @@ struct updated_shard {
     const std::shared_ptr<const segment> base =
         open_segment(file.value(), key_of(1), metric::euclidean, 16, encoding::none, {}).value();
 
-    payload_file_writer writer(*base);
+    payload_file_writer writer(*core.open_files().begin()->second);
     payload_updates updates;
     std::vector<row> between;
     for (const std::uint64_t first : {sealed_rows, sealed_rows - 1}) {
@@ -49,7 +51,9 @@ struct updated_shard {
     REQUIRE(writer.commit().has_value());
     updates.files[manifest[0].file] = payload_file::open(*base, key_of(1), any_version).value();
     const auto opener = [&base](const segment_ref&) { return result<std::shared_ptr<const segment>>(base); };
-    core = shard_core::open(core.config(), manifest, opener).core;
+    auto config = core.config();
+    config.bounds.segment_rows_max = merged_rows_max;
+    core = shard_core::open(config, manifest, opener).core;
     REQUIRE(core.lay_over(std::move(updates)).has_value());
     const auto at = between.front().seq;
     REQUIRE(core.restore_rows({at, at}, std::move(between)).has_value());
@@ -111,23 +115,33 @@ TEST_CASE("updated rows have their new versions, and no job rewrites their segme
 }
 
 TEST_CASE("a rewrite of updated rows keeps earlier views and the deletes of its time") {
+  for (const std::size_t merged_rows_max : {10'000, 500}) {
+    const disk_world world;
+    updated_shard shard(world, false, merged_rows_max);
+    shard.erase(3);
+    shard.core.rewrite_updates();
+    std::vector<std::pair<std::shared_ptr<const shard_view>, model>> views;
+    for (std::uint64_t round = 1; auto job = shard.core.next_job(); ++round) {
+      shard.erase(30 * round);
+      auto built = job->run(not_cancelled).value();
+      for (const std::uint64_t offset : {1, 2, 3}) shard.erase(30 * round + offset);
+      views.emplace_back(shard.core.publish(), shard.expected);
+      shard.core.install(std::move(built));
+      shard.check();
+    }
+    CHECK((views.size() == 1) == (merged_rows_max > updated_shard::sealed_rows));
+    for (const auto& [view, rows] : views) shard.check(*view, rows);
+    sweep(shard.core);
+    CHECK_FALSE(std::filesystem::exists(shard.path));
+  }
+}
+
+TEST_CASE("a merge of updated rows links only the new ones") {
   const disk_world world;
   updated_shard shard(world);
-  shard.erase(3);
   shard.core.rewrite_updates();
-  std::vector<std::pair<std::shared_ptr<const shard_view>, model>> views;
-  for (std::uint64_t round = 1; auto job = shard.core.next_job(); ++round) {
-    shard.erase(30 * round);
-    auto built = job->run(not_cancelled).value();
-    for (const std::uint64_t offset : {1, 2, 3}) shard.erase(30 * round + offset);
-    views.emplace_back(shard.core.publish(), shard.expected);
-    shard.core.install(std::move(built));
-    shard.check();
-  }
-  CHECK(views.size() >= 3);
-  for (const auto& [view, rows] : views) shard.check(*view, rows);
-  sweep(shard.core);
-  CHECK_FALSE((std::filesystem::exists(shard.path) || std::filesystem::exists(payload_file_of(shard.path))));
+  const auto built = shard.core.next_job().value().run(not_cancelled).value();
+  CHECK(built.rows_linked == shard.expected.rows.size() - updated_shard::sealed_rows);
 }
 
 TEST_CASE("a payload that is damaged while it is mapped is not returned unnoticed") {

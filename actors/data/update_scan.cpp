@@ -120,7 +120,7 @@ bool update_scan::read_some() {
   auto& gap = unread_.front();
   std::size_t rows = 0;
   auto last = gap.last;
-  const auto take = [&](row one) {
+  const auto take = [&](const row& one) {
     if (!place(one)) ++others_;
     if (++rows == rows_per_step) last = one.seq;
     return rows < rows_per_step && others_ <= others_max();

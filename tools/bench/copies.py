@@ -57,7 +57,7 @@ def set_key(node: Any) -> str:
 
 
 # In this order, or the clone would copy the fork, too.
-STEPS: dict[str, Callable[[Any], str]] = {"clone": clone, "fork": fork, "snapshot": snapshot, "set_key": set_key}
+STEPS: dict[str, Callable[[Any], str]] = {"set_key": set_key, "clone": clone, "fork": fork, "snapshot": snapshot}
 
 
 def rest(node: Any) -> None:

@@ -23,6 +23,17 @@ ROWS = variables.whole_number("BENCH_ROWS", 200_000)
 DIMENSION = variables.whole_number("BENCH_DIMENSION", 1536)
 FILES = os.environ.get("BENCH_FILES", "plain,encrypted").split(",")
 QUERIES = 20
+COUNT = "/qdrant/collections/c/points/count"
+
+
+def finish(node: Any, path: str, body: Any, headers: dict[str, str]) -> Any:
+    """Repeats a request whose work goes on after its deadline."""
+    while True:
+        told = json.loads(node.call("POST", path, body, raw=True, headers=headers))
+        if "code" not in told:
+            return told
+        if told["code"] not in ("DEADLINE_EXCEEDED", "NOT_READY"):
+            raise SystemExit(f"{path}: {told}")
 
 
 def fork(node: Any) -> str:
@@ -33,9 +44,7 @@ def fork(node: Any) -> str:
 def clone(node: Any) -> str:
     node.call("POST", "/collections", {"name": "other"}, headers=acting(2))  # The target has to be known.
     body = {"migration_type": "clone", "target_tenant_id": tenant(2)}
-    path = f"/hub/tenant/{tenant(1)}/migrate"
-    while (told := json.loads(node.call("POST", path, body, raw=True, headers=OPERATOR))).get("status_code") == 504:
-        pass
+    told = finish(node, f"/hub/tenant/{tenant(1)}/migrate", body, OPERATOR)
     if not told.get("success"):
         raise SystemExit(f"clone: {told}")
     node.headers = acting(2)
@@ -44,15 +53,20 @@ def clone(node: Any) -> str:
 
 
 def snapshot(node: Any) -> str:
-    node.call("POST", "/collections/c/snapshot")
+    finish(node, "/collections/c/snapshot", None, node.headers | {"X-Waggle-Request-Id": "snapshot"})
     return "c"
 
 
 def set_key(node: Any) -> str:
     everything = {"must_not": [{"is_empty": {"key": "content"}}]}
     body = {"filter": everything, "patch": {"reviewed": True}, "with_results": False}
-    if (updated := node.call("POST", "/collections/c/vectors/bulk_update_metadata", body)["updated"]) != ROWS:
-        raise SystemExit(f"set_key: {updated} points were updated")
+    # Without a request id, which would make the node remember every point's outcome.
+    told = json.loads(node.call("POST", "/collections/c/vectors/bulk_update_metadata", body, raw=True))
+    if told.get("updated") != ROWS and told.get("status_code") != 504:
+        raise SystemExit(f"set_key: {told}")
+    reviewed = {"filter": {"must": [{"key": "reviewed", "match": {"value": True}}]}}
+    while "updated" not in told and finish(node, COUNT, reviewed, node.headers)["result"]["count"] != ROWS:
+        time.sleep(0.5)
     return "c"
 
 

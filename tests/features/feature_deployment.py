@@ -239,6 +239,8 @@ class Tenant:
         self.client().ok("DELETE", "/collections/docs")
         if "documents" in self.features:
             self.client().delete("/collections/library")  # the target of an export has none
+        if "payload_updates" in self.features:
+            self.client().delete("/collections/tagged?purge=true")
         if "reembedding" in self.features:
             for name in ("notes", "notes-reembedding"):
                 self.client().delete(f"/collections/{name}")

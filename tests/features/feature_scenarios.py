@@ -298,7 +298,6 @@ def payload_updates(tenant):
             "points"
         ]
         assert hit["payload"] == point["payload"] | {"text": MARKER}
-    api.client.ok("DELETE", f"{path}?purge=true")
 
 
 def backups(tenant):

@@ -120,7 +120,8 @@ bool update_scan::read_some() {
   auto& gap = unread_.front();
   std::size_t rows = 0;
   auto last = gap.last;
-  const auto take = [&](const row& one) {
+  const auto take = [&](row read) {
+    const auto one = std::move(read);
     if (!place(one)) ++others_;
     if (++rows == rows_per_step) last = one.seq;
     return rows < rows_per_step && others_ <= others_max();

@@ -34,6 +34,7 @@ def finish(node: Any, path: str, body: Any, headers: dict[str, str]) -> Any:
             return told
         if told["code"] not in ("DEADLINE_EXCEEDED", "NOT_READY"):
             raise SystemExit(f"{path}: {told}")
+        time.sleep(0.1)
 
 
 def fork(node: Any) -> str:

@@ -100,11 +100,10 @@ result<std::string> warm_replicas::answer_poll(std::uint64_t from, std::string_v
   w.varint(changed.cursor);
   w.varint(changed.shards.size());
   for (const auto& key : changed.shards) write_shard_key(w, key);
-  const auto has_graph = [](const shard_view::part& part) { return part.rows->file() && part.rows->file()->graph(); };
   for (const auto& shard : registry_.loaded()) {
     const auto cell = cell_of_handle(shard);
     const auto view = cell ? cell->view() : nullptr;
-    if (!view || !with_.groups.leads(shard->key.owner) || std::ranges::none_of(view->parts(), has_graph)) continue;
+    if (!view || !with_.groups.leads(shard->key.owner) || !cell->shows_graph()) continue;
     write_shard_key(w, shard->key);
     const auto heap = cell->memory.now();
     w.varint(heap.unsealed + heap.indexes);
@@ -115,6 +114,14 @@ result<std::string> warm_replicas::answer_poll(std::uint64_t from, std::string_v
 
 bool warm_replicas::is_warm(group_id group, std::uint64_t member, const tenant_id& only) const {
   constexpr std::int64_t report_age_us_max = 5'000'000;
+  const auto is_meant = [&](const shard_key& key) {
+    return only.is_nil() ? with_.groups.home_of(key.owner).id == group : key.owner == only;
+  };
+  // First, because a build that ends meanwhile becomes a change.
+  for (const auto& shard : registry_.loaded())
+    if (const auto cell = cell_of_handle(shard);
+        cell && cell->first_build && cell->build_errors == 0 && is_meant(shard->key))
+      return false;
   std::uint64_t known_to = 0;
   {
     const std::lock_guard guard(lock_);
@@ -123,10 +130,7 @@ bool warm_replicas::is_warm(group_id group, std::uint64_t member, const tenant_i
         steady_us() - told->second.at_us < report_age_us_max)
       known_to = told->second.cursor;
   }
-  const auto unknown = registry_.changed_since(known_to);
-  return std::ranges::none_of(unknown.shards, [&](const shard_key& key) {
-    return only.is_nil() ? with_.groups.home_of(key.owner).id == group : key.owner == only;
-  });
+  return std::ranges::none_of(registry_.changed_since(known_to).shards, is_meant);
 }
 
 bool warm_replicas::may_hand_over(group_id group, std::uint64_t member, const tenant_id& only) {

@@ -103,7 +103,6 @@ class warm_replicas {
   task_group tasks_{with_.node.rt, "warm_replicas"};
   std::atomic<std::uint64_t> rescans_{0};
   std::atomic<bool> stopping_{false};
-  /// On the build pool, each chunk could wait for a whole build.
 
   // Only the tasks use these.
   std::map<std::uint64_t, feed> feeds_;

@@ -81,6 +81,11 @@ bool view_cell::shows_damaged_file() const {
   return shown && !damaged_files(*shown).empty();
 }
 
+bool view_cell::shows_graph() const {
+  const auto shown = view();
+  return shown && std::ranges::any_of(shown->parts(), [](const auto& part) { return part.rows->file() && part.rows->file()->graph(); });
+}
+
 bool collection_reader::shows_damaged_file() const {
   return std::ranges::any_of(cells_, [](const auto& cell) { return cell && cell->shows_damaged_file(); });
 }

@@ -50,7 +50,9 @@ std::uint64_t shard_builder::working_bytes(const shard_core& core, const build_j
   return job.rows() * build_bytes_per_row(core.config(), encrypted_) + (node_.rt.workers() - 1) * per_helper + share;
 }
 
-void shard_builder::show_due(view_cell& cell, bool due) const {
+void shard_builder::show_due(view_cell& cell, bool starts, bool is_deferred) const {
+  cell.first_build = starts && !cell.shows_graph();
+  const bool due = starts || is_deferred;
   if (cell.indexing == due) return;
   (due ? cell.build_began_ms : cell.build_ended_ms) = node_.time.unix_ms();
   if (due) cell.build_errors = 0;

@@ -25,7 +25,7 @@ class shard_builder {
   /// From the start of a build until `finish` or its withdrawal.
   bool busy() const { return order_ != nullptr; }
   /// Shows in the cell whether a build is running or about to.
-  void show_due(view_cell& cell, bool due) const;
+  void show_due(view_cell& cell, bool starts, bool is_deferred) const;
   void start(const shard_core& core, build_job next, const std::shared_ptr<view_cell>& cell, const shard_actor& shard);
   /// Logs a failure, or what became of a backup's graph.
   void report(const finished_build& build) const;

@@ -375,7 +375,7 @@ class shard_state final : public shard_actor::base, public tenanted {
     refreshing_ = refresh_due_;
     if (refreshing_) return load();
     auto job = schedule_.next_job(*core_, *cell_, !handle_ || !node_.segments->follows(key_), !hibernating_.empty());
-    builder_.show_due(*cell_, job || schedule_.defers());
+    builder_.show_due(*cell_, job.has_value(), schedule_.defers());
     if (!job) job = schedule_.next_upkeep(*core_, !hibernating_.empty());
     if (job) return builder_.start(*core_, std::move(*job), cell_, shard_actor(this));
     if (const auto delay = schedule_.take_timer()) delayed_send(this, *delay, look_for_builds{});

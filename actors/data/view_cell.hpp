@@ -19,6 +19,7 @@ class view_cell {
   void publish(std::shared_ptr<const shard_view> view) { view_.store(std::move(view)); }
   /// A file of the view is marked as damaged: whoever reads asks the shard for a newer view first.
   bool shows_damaged_file() const;
+  bool shows_graph() const;
   void set_build_runs(bool runs) {
     build_runs = runs;
     changed.notify();
@@ -26,6 +27,8 @@ class view_cell {
   std::atomic<bool> indexing{false};    ///< a segment is being built
   std::atomic<bool> build_runs{false};  ///< and has a thread, for which it may have to wait behind other shards
   std::atomic<bool> degraded{false};    ///< part of the data can't be served
+  /// A shard without a graph is building, or has yet to announce the file. No follower can be warm until then.
+  std::atomic<bool> first_build{false};
   /// Unix ms; 0 = not since the rows were loaded. A build is everything from the first segment due to none due.
   std::atomic<std::int64_t> build_began_ms{0}, build_ended_ms{0}, changed_ms{0};
   std::atomic<std::uint32_t> build_errors{0};  ///< failed tries of that build

@@ -11,7 +11,7 @@ SETTINGS = {"cluster.groups": "3", "rate_limiting.default_requests_per_minute": 
 def test_each_replica_links_its_files_and_the_fork_survives_a_failover(company):
     world = company(**SETTINGS)
     cluster, client = world.cluster, world.client("acme")
-    cluster.wait_for_balanced_leaders()  # A leader that takes over during the build has no file until it is asked.
+    cluster.wait_for_balanced_leaders()  # The file is to come from the leader that the writes went to.
     rows = fill(client)
     for node in cluster.alive():
         wait_until_shared(node)

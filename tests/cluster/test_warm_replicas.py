@@ -10,6 +10,7 @@ import pytest
 
 from cluster_nodes import Cluster
 from cluster_world import INBOUND_SECRET, World
+from disk_collections import embeddings, upsert
 from mock_hub import MockHub
 from operator_commands import wagglectl
 
@@ -204,6 +205,23 @@ def test_a_drain_waits_for_a_warm_successor(make_cluster):
     cluster.wait_until(lambda: cluster.leader() is new)
     assert metric(new, SEALED) == POINTS
     assert metric(new, BUILDS) == 0
+
+
+def test_a_drain_waits_for_the_first_build(make_cluster):
+    cluster = make_cluster(2, **ONE_GROUP)
+    old, vectors = cluster.leader(), embeddings(8000, 512)
+    (new,) = (node for node in cluster.nodes if node is not old)
+    graph = {"m": 64, "ef_construction": 1000}  # for a build that outlasts a handover
+    old.client().ok("POST", "/collections", {"name": "docs", "dimension": 512, "hnsw": graph})
+    upsert(old.client(), "docs", vectors)
+    with ThreadPoolExecutor(1) as pool:
+        sealing = pool.submit(old.client().post, "/collections/docs/force-save")
+        cluster.wait_until(
+            lambda: sealing.done() or old.client().ok("GET", "/indexing/progress")["overall_status"] == "indexing"
+        )
+        old.client().ok("POST", f"/cluster/nodes/{cluster.nodes.index(old) + 1}/drain")
+        cluster.wait_until(lambda: cluster.leader() is new)
+    assert (metric(new, SEALED), metric(new, BUILDS)) == (len(vectors), 0)
 
 
 @pytest.mark.full

@@ -12,8 +12,21 @@ namespace {
 constexpr wait_time transfer_time = std::chrono::seconds(3), suspension_time = std::chrono::seconds(5);
 constexpr wait_time job_poll_interval = std::chrono::milliseconds(20);
 
-/// An embedding job stores each step, so the next leader goes on without a loss.
-bool is_worth_waiting_for(const job_handle& job) { return job->slot.type != job_class::embedding; }
+/// The node starts the others by itself, and so does the next leader.
+bool is_worth_waiting_for(const job_handle& job) {
+  switch (job->slot.type) {
+    case job_class::backup:
+    case job_class::copy:
+    case job_class::erasure:
+    case job_class::cluster_backup:
+    case job_class::migration: return true;
+    case job_class::embedding:
+    case job_class::offload:
+    case job_class::onload:
+    case job_class::resharding: break;
+  }
+  return false;
+}
 
 std::int64_t gate_now_us() { return system_clock().steady_us(); }
 }  // namespace

@@ -53,10 +53,15 @@ boost::asio::awaitable<bool> durable_job::sleep(wait_time duration) {
   co_return !stopped();
 }
 
+std::optional<result<void>> durable_job::outcome() const {
+  if (phase_ != phase::ended) return std::nullopt;
+  return std::make_optional(outcome_);
+}
+
 boost::asio::awaitable<std::optional<result<void>>> durable_job::wait(wait_time timeout) {
   auto waiting = changed_.wait([this] { return phase_ == phase::ended; }, timeout);
-  if (const bool ended = co_await std::move(waiting); !ended) co_return std::nullopt;
-  co_return std::make_optional(outcome_);
+  co_await std::move(waiting);
+  co_return outcome();
 }
 
 boost::asio::awaitable<bool> durable_job::attempt(task_group tasks) {

@@ -10,12 +10,24 @@
 namespace waggle {
 
 /// `backup` includes restores, and `copy` is a clone, transfer or export.
-enum class job_class : std::uint8_t { backup, copy, erasure, cluster_backup, migration, embedding };
+enum class job_class : std::uint8_t {
+  backup,
+  copy,
+  erasure,
+  cluster_backup,
+  migration,
+  embedding,
+  offload,
+  onload,
+  resharding,
+};
 
 /// A slot holds one job at a time.
 struct job_slot {
   job_class type;
-  tenant_id owner = {};  ///< nil for the cluster's jobs
+  tenant_id owner = {};           ///< nil for the cluster's jobs
+  collection_id collection = {};  ///< of an onload or resharding
+  auto operator<=>(const job_slot&) const = default;
 };
 
 class durable_job;
@@ -53,7 +65,9 @@ class durable_job {
 
   void cancel();
   void suspend();
-  /// What the last attempt returned, once the slot is free again. None after `timeout`; the job goes on.
+  /// What the last attempt returned, once the slot is free again.
+  std::optional<result<void>> outcome() const;
+  /// The same. None after `timeout`; the job goes on.
   boost::asio::awaitable<std::optional<result<void>>> wait(wait_time timeout);
 
  private:

@@ -80,7 +80,7 @@ class job_runner final : public job_runner_actor::base {
 
   /// Idempotent, because a new incarnation may hear of a change twice.
   void update(const job_handle& job) {
-    auto& queue = queues_[job->slot.type];
+    auto& queue = queues_[job->slot];
     if (std::ranges::find(queue, job) == queue.end()) queue.push_back(job);
     const auto gone = [](const job_handle& one) { return one->phase_ > phase::claimed; };
     if (std::ranges::any_of(queue, [&gone](const job_handle& one) { return one->preempts_ && !gone(one); }))
@@ -106,7 +106,7 @@ class job_runner final : public job_runner_actor::base {
   const std::shared_ptr<job_supervisor::state> supervisor_;
   const std::weak_ptr<job_supervisor::child> entry_;
   const task_group tasks_;
-  std::map<job_class, std::vector<job_handle>> queues_;  ///< the first of each holds the slot
+  std::map<job_slot, std::vector<job_handle>> queues_;  ///< the first of each holds the slot
   std::set<job_handle> running_;
 };
 
@@ -119,7 +119,7 @@ job_handle job_supervisor::state::add(const job_handle& job, bool join) {
   const auto [place, is_new] = children.try_emplace(job->slot.owner, std::make_shared<child>());
   const auto entry = place->second;
   for (const auto& other : entry->jobs)
-    if (join && other->slot.type == job->slot.type) return other;
+    if (join && other->slot == job->slot) return other;
   entry->jobs.push_back(job);
   if (job->preempts_ && entry->restarting) job->advance(durable_job::phase::refused);
   if (is_new)
@@ -205,7 +205,7 @@ job_handle job_supervisor::find(job_slot slot) const {
   const std::lock_guard guard(state_->lock);
   if (const auto found = state_->children.find(slot.owner); found != state_->children.end())
     for (const auto& job : found->second->jobs)
-      if (job->slot.type == slot.type && job->phase_ == durable_job::phase::claimed) return job;
+      if (job->slot == slot && job->phase_ == durable_job::phase::claimed) return job;
   return nullptr;
 }
 

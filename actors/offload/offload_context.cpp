@@ -8,9 +8,10 @@
 namespace waggle {
 
 offload_context::offload_context(node_services& services, ledger& log, const tenant_grants& granted,
-                                 object_store* store, metric_registry& metrics)
+                                 job_supervisor& runners, object_store* store, metric_registry& metrics)
     : node(services),
       grants(granted),
+      jobs(runners),
       tasks(services.rt, "offload"),
       entries_(log),
       bucket_(store),

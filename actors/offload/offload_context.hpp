@@ -6,6 +6,7 @@
 
 #include "actors/client/ledger.hpp"
 #include "actors/client/tenant_grants.hpp"
+#include "actors/jobs/job_runner.hpp"
 #include "actors/protocol/object_store.hpp"
 #include "actors/protocol/services.hpp"
 #include "actors/runtime/task_group.hpp"
@@ -19,8 +20,8 @@ using offload_reply = boost::asio::awaitable<result<T>>;
 
 class offload_context {
  public:
-  offload_context(node_services& services, ledger& log, const tenant_grants& granted, object_store* store,
-                  metric_registry& metrics);
+  offload_context(node_services& services, ledger& log, const tenant_grants& granted, job_supervisor& runners,
+                  object_store* store, metric_registry& metrics);
 
   /// NOT_READY without `offload.s3`.
   result<object_store*> bucket() const;
@@ -35,6 +36,7 @@ class offload_context {
 
   node_services& node;
   const tenant_grants& grants;
+  job_supervisor& jobs;
   const task_group tasks;
   std::atomic<bool> stopping = false;
 

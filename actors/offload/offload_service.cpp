@@ -23,7 +23,7 @@ struct fetched_reader {
 }  // namespace
 
 offload_service::offload_service(parts given)
-    : with_(given.node, given.entries, given.grants, given.bucket, given.metrics),
+    : with_(given.node, given.entries, given.grants, given.jobs, given.bucket, given.metrics),
       cache_(with_, given.metrics),
       offloads_(with_, given.db),
       onloads_(with_, cache_),

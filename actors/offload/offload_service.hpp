@@ -15,6 +15,7 @@ class offload_service final : public offload_access {
     ledger& entries;
     database& db;
     const tenant_grants& grants;
+    job_supervisor& jobs;
     metric_registry& metrics;
     object_store* bucket;       ///< null without offload.s3
     std::int64_t idle_ms;       ///< 0: only an operator offloads

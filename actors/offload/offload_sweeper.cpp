@@ -115,8 +115,8 @@ void offload_sweeper::show(const std::vector<tenant_line>& lines) {
     }
   }
   const auto is_blocked = [](const auto& one) {
-    const auto outcome = one.second.outcome->peek();
-    return outcome && (!*outcome || **outcome);
+    const auto outcome = one.second.job->outcome();
+    return outcome && (!*outcome || std::any_cast<bool>(one.second.job->output));
   };
   tenants_.set(static_cast<double>(tenants));
   blocked_.set(static_cast<double>(std::ranges::count_if(attempts_, is_blocked)));
@@ -128,7 +128,7 @@ void offload_sweeper::show(const std::vector<tenant_line>& lines) {
 offload_reply<void> offload_sweeper::tend(const tenant_line& line, const bucket_object& object) {
   const auto owner = line.owner;
   if (object.state == object_state::uploading) {
-    if (parts_.offloads.is_running(owner)) co_return result<void>();
+    if (with_.jobs.find({job_class::offload, owner})) co_return result<void>();
     co_return co_await with_.enter(owner, offload_op::step::abandon, object.id);
   }
   if (object.is_garbage()) co_return co_await tend_garbage(owner, object);
@@ -198,8 +198,19 @@ offload_reply<void> offload_sweeper::delete_garbage(tenant_id owner) {
   co_return result<void>();
 }
 
-boost::asio::awaitable<void> offload_sweeper::offload_idle(const std::vector<tenant_line>& lines) {
+boost::asio::awaitable<bool> offload_sweeper::await_room(std::int64_t until_us) {
   constexpr std::size_t at_once = 4;
+  constexpr std::chrono::milliseconds between_looks(10);
+  while (!with_.stopping && with_.node.time.steady_us() < until_us) {
+    auto running = with_.jobs.all();
+    std::erase_if(running, [](const job_handle& job) { return job->slot.type != job_class::offload; });
+    if (running.size() < at_once) co_return true;
+    co_await running.front()->wait(between_looks);
+  }
+  co_return false;
+}
+
+boost::asio::awaitable<void> offload_sweeper::offload_idle(const std::vector<tenant_line>& lines) {
   constexpr std::int64_t retry_us_min = 10'000'000, retry_us_max = 600'000'000;
   const auto retry_us = std::clamp(1000 * parts_.idle_ms, retry_us_min, retry_us_max);
   const auto until_us = with_.node.time.steady_us() + sweep_turn_us;
@@ -207,12 +218,8 @@ boost::asio::awaitable<void> offload_sweeper::offload_idle(const std::vector<ten
     const auto now_us = with_.node.time.steady_us();
     const auto last = attempts_.find(line.owner);
     if (!line.is_idle || (last != attempts_.end() && now_us < last->second.began_us + retry_us)) continue;
-    auto& offloads = parts_.offloads;
-    const std::function<bool()> has_room = [&offloads] { return offloads.running() < at_once; };
-    if (now_us >= until_us) co_return;
-    const bool goes_on = co_await with_.tasks.wait(offloads.ended, has_room, wait_time(until_us - now_us));
-    if (!goes_on || !has_room() || parts_.is_paused()) co_return;
-    attempts_[line.owner] = {offloads.start(line.owner, parts_.idle_ms), with_.node.time.steady_us()};
+    if (const bool has_room = co_await await_room(until_us); !has_room || parts_.is_paused()) co_return;
+    attempts_[line.owner] = {parts_.offloads.start(line.owner, parts_.idle_ms), with_.node.time.steady_us()};
   }
 }
 

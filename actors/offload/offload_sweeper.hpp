@@ -40,7 +40,7 @@ class offload_sweeper {
   };
   /// The last automatic offload of a tenant that still has points on disk.
   struct attempt {
-    std::shared_ptr<shared_outcome<bool>> outcome;
+    job_handle job;
     std::int64_t began_us = 0;
   };
   /// Blocking, as are the next two. The tenants that this node leads and that have objects or are idle.
@@ -54,6 +54,8 @@ class offload_sweeper {
   bool is_erased(const tenant_id& owner, const bucket_object& object) const;
   offload_reply<bool> has_expired_points(tenant_id owner, const bucket_object& object);
   offload_reply<void> delete_object(tenant_id owner, bucket_object object);
+  /// Waits until few offloads are running. False at `until_us`, or when the node stops.
+  boost::asio::awaitable<bool> await_room(std::int64_t until_us);
   boost::asio::awaitable<void> offload_idle(const std::vector<tenant_line>& lines);
   void forget_all_but(const std::vector<tenant_line>& lines);
 

@@ -1,6 +1,7 @@
 #include "actors/offload/offloader.hpp"
 
 #include "actors/data/disk_mode.hpp"
+#include "actors/jobs/job_output.hpp"
 #include "actors/offload/fetched_collection.hpp"
 #include "actors/offload/object_transfer.hpp"
 #include "base/crypto.hpp"
@@ -106,47 +107,21 @@ struct offloader::object_content {
   memory_charge charge;
 };
 
-std::shared_ptr<shared_outcome<bool>> offloader::start(const tenant_id& owner, std::int64_t expiry_margin_ms) {
-  const std::lock_guard guard(lock_);
-  auto& running = running_[owner];
-  if (!running) {
-    running = std::make_shared<shared_outcome<bool>>();
-    with_.tasks.spawn(run(owner, expiry_margin_ms));
-  }
-  return running;
+job_handle offloader::start(const tenant_id& owner, std::int64_t expiry_margin_ms) {
+  return with_.jobs.join_or_run({job_class::offload, owner}, [this, expiry_margin_ms](durable_job& job) {
+    return offload_all(job, expiry_margin_ms);
+  });
 }
 
-bool offloader::is_running(const tenant_id& owner) {
-  const std::lock_guard guard(lock_);
-  return running_.contains(owner);
-}
-
-std::size_t offloader::running() {
-  const std::lock_guard guard(lock_);
-  return running_.size();
-}
-
-boost::asio::awaitable<void> offloader::run(tenant_id owner, std::int64_t expiry_margin_ms) {
-  result<bool> outcome = false;
-  try {
-    outcome = co_await offload_all(owner, expiry_margin_ms);
-  } catch (const std::exception& thrown) {
-    outcome = failure::internal(thrown.what());
-  }
-  std::unique_lock guard(lock_);
-  const auto waiters = running_.extract(owner);
-  guard.unlock();
-  waiters.mapped()->set(std::move(outcome));
-  ended.notify();
-}
-
-offload_reply<bool> offloader::offload_all(tenant_id owner, std::int64_t expiry_margin_ms) {
+offload_reply<void> offloader::offload_all(durable_job& job, std::int64_t expiry_margin_ms) {
+  const auto owner = job.slot.owner;
   const auto who = co_await with_.grants.grant(owner);
   if (!who) co_return who.error();
   const auto tiers = co_await survey_tiers(with_, owner, work_class::maintenance, expiry_margin_ms);
   if (!tiers) co_return tiers.error();
   result<bool> outcome = false;
   for (const auto& one : *tiers) {
+    if (const bool goes_on = co_await job.checkpoint(); !goes_on) co_return failure(ec::shutting_down);
     if (!one.can_be_offloaded()) {
       if (outcome && !one.record.offloaded() && one.counters.points != 0) outcome = true;
       continue;
@@ -155,9 +130,9 @@ offload_reply<bool> offloader::offload_all(tenant_id owner, std::int64_t expiry_
     with_.note("offload", owner, done);
     if (done || done.error().code == ec::collection_not_found) continue;
     if (outcome) outcome = done.error();
-    if (done.error().code == ec::not_ready || with_.stopping) break;  // the others would fail in the same way
+    if (done.error().code == ec::not_ready) break;  // the others would fail in the same way
   }
-  co_return outcome;
+  co_return set_output(job, std::move(outcome));
 }
 
 offload_reply<void> offloader::offload(tenant_context who, const collection_tier& which) {

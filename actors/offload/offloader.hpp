@@ -2,13 +2,8 @@
 // Offloads a tenant's collections, one after the other and once however many ask. Any thread.
 //
 //   seal if it is worth it ─▶ index ─▶ begin_upload ─▶ upload ─▶ fetch ─▶ compare with the store ─▶ commit
-#include <map>
-#include <memory>
-#include <mutex>
-
 #include "actors/client/database.hpp"
 #include "actors/offload/offload_context.hpp"
-#include "actors/offload/shared_outcome.hpp"
 #include "actors/offload/tier_survey.hpp"
 
 namespace waggle {
@@ -17,17 +12,12 @@ class offloader {
  public:
   offloader(offload_context& with, database& db) : with_(with), db_(db) {}
 
-  /// The outcome is the first failure, or whether some collection with points has stayed on disk.
-  std::shared_ptr<shared_outcome<bool>> start(const tenant_id& owner, std::int64_t expiry_margin_ms);
-  bool is_running(const tenant_id& owner);
-  std::size_t running();
-  /// Notified when one ends.
-  async_event ended;
+  /// The job's outcome is the first failure. Its output is a bool: some collection with points has stayed on disk.
+  job_handle start(const tenant_id& owner, std::int64_t expiry_margin_ms);
 
  private:
   struct object_content;
-  boost::asio::awaitable<void> run(tenant_id owner, std::int64_t expiry_margin_ms);
-  offload_reply<bool> offload_all(tenant_id owner, std::int64_t expiry_margin_ms);
+  offload_reply<void> offload_all(durable_job& job, std::int64_t expiry_margin_ms);
   offload_reply<void> offload(tenant_context who, const collection_tier& which);
   offload_reply<void> seal(tenant_context who, std::string name);
   /// `room`: for the keys that no file has.
@@ -37,8 +27,6 @@ class offloader {
 
   offload_context& with_;
   database& db_;
-  std::mutex lock_;
-  std::map<tenant_id, std::shared_ptr<shared_outcome<bool>>> running_;
 };
 
 }  // namespace waggle

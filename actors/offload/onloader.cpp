@@ -49,44 +49,30 @@ class key_pages {
 };
 }  // namespace
 
-std::shared_ptr<shared_outcome<void>> onloader::start(const tenant_id& owner, collection_id collection) {
-  const key of{owner, collection};
-  const std::lock_guard guard(lock_);
-  auto& running = running_[of];
-  if (!running) {
-    running = std::make_shared<shared_outcome<void>>();
-    with_.tasks.spawn(run(of));
-  }
-  return running;
+job_handle onloader::start(const tenant_id& owner, collection_id collection) {
+  return with_.jobs.join_or_run({job_class::onload, owner, collection}, [this](durable_job& job) { return run(job); });
 }
 
-boost::asio::awaitable<void> onloader::run(key of) {
+offload_reply<void> onloader::run(durable_job& job) {
   result<void> outcome;
-  try {
-    const auto tier = co_await with_.tier_of(of.first, of.second);
-    if (!tier) outcome = tier.error();
-    if (tier && tier->object) {
-      outcome = co_await onload(of, *tier->object);
-      with_.note("onload", of.first, outcome);
-    }
-  } catch (const std::exception& thrown) {
-    outcome = failure::internal(thrown.what());
+  const auto tier = co_await with_.tier_of(job.slot.owner, job.slot.collection);
+  if (!tier) outcome = tier.error();
+  if (tier && tier->object) {
+    outcome = co_await onload(job, *tier->object);
+    with_.note("onload", job.slot.owner, outcome);
   }
   // Another node has finished it, or the collection is deleted: the caller looks again.
   if (!outcome && (outcome.error().code == ec::conflict || outcome.error().code == ec::collection_not_found))
     outcome = {};
-  std::unique_lock guard(lock_);
-  const auto waiters = running_.extract(of);
-  guard.unlock();
-  waiters.mapped()->set(std::move(outcome));
+  co_return outcome;
 }
 
-offload_reply<void> onloader::onload(key of, object_descriptor object) {
-  const auto owner = of.first;
-  const auto fetched = co_await cache_.get(owner, of.second, object, no_timeout);
+offload_reply<void> onloader::onload(durable_job& job, object_descriptor object) {
+  const auto owner = job.slot.owner;
+  const auto fetched = co_await cache_.get(owner, job.slot.collection, object, no_timeout);
   if (!fetched) co_return fetched.error();
   auto done = co_await with_.enter(owner, offload_op::step::begin_onload, object.id);
-  if (done) done = co_await send_keys(owner, object.id, (*fetched)->keys());
+  if (done) done = co_await send_keys(job, object.id, (*fetched)->keys());
   if (!done && done.error().code == ec::corrupt_data) cache_.evict(owner, object.id);
   if (!done) co_return done;
   // Without its files the collection is indexed again.
@@ -96,17 +82,18 @@ offload_reply<void> onloader::onload(key of, object_descriptor object) {
   if (!done) co_return done;
   const auto& shards = (*fetched)->keys().index().shards;
   for (std::uint32_t s = 0; s < shards.size(); ++s)
-    if (!shards[s].files.empty()) with_.node.segments->note_change({owner, of.second, shard_id(s)});
+    if (!shards[s].files.empty()) with_.node.segments->note_change({owner, job.slot.collection, shard_id(s)});
   // A backup may still read it.
   if (!cache_.is_held(owner)) cache_.evict(owner, object.id);
   co_return done;
 }
 
-offload_reply<void> onloader::send_keys(tenant_id owner, object_id object, const object_reader& keys) {
+offload_reply<void> onloader::send_keys(durable_job& job, object_id object, const object_reader& keys) {
   constexpr std::size_t entries_at_once = 4;
+  const auto owner = job.slot.owner;
   key_pages pages(keys, object, with_.node.bounds_entries());
   while (!pages.done()) {
-    if (with_.stopping) co_return failure(ec::shutting_down);
+    if (const bool goes_on = co_await job.checkpoint(); !goes_on) co_return failure(ec::shutting_down);
     std::vector<offload_op> entries;
     auto read = [&]() -> result<void> {
       while (!pages.done() && entries.size() < entries_at_once) {

@@ -23,7 +23,7 @@ result<void> node::open_tenants() {
     return standing.state == tenant_state::deleted ? standing.since_ms : 0;
   };
   tenancy_->offloads = std::make_unique<offload_service>(offload_service::parts{
-      *services_, *data_->entries, *data_->db, *data_->grants, metrics_, tenancy_->offload_s3.get(), kept_.offload_idle_ms, kept_.offload_retention_ms,
+      *services_, *data_->entries, *data_->db, *data_->grants, *data_->jobs, metrics_, tenancy_->offload_s3.get(), kept_.offload_idle_ms, kept_.offload_retention_ms,
       [this] { return known_.restoring.on(); }, erased_ms});
   tenancy_->keeper->delete_objects_by(std::bind_front(&offload_service::delete_garbage, tenancy_->offloads.get()));
   tenancy_->keeper->forget_by([this](const tenant_id& tenant) {

@@ -58,6 +58,20 @@ def snapshot(node: Any) -> str:
     return "c"
 
 
+def backup(node: Any) -> str:
+    finish(node, "/hub/backups", {"name": "saved", "format": "native"}, node.headers)
+    return "c"
+
+
+def restore(node: Any) -> str:
+    (saved,) = node.call("GET", "/hub/backups")["backups"]
+    told = finish(node, "/hub/backups/restore", {"backup_id": saved["id"], "target_suffix": "-restored"}, node.headers)
+    if not told["success"]:
+        raise SystemExit(f"restore: {told}")
+    seal(node, "c-restored")
+    return "c-restored"
+
+
 def set_key(node: Any) -> str:
     everything = {"must_not": [{"is_empty": {"key": "content"}}]}
     body = {"filter": everything, "patch": {"reviewed": True}, "with_results": False}
@@ -71,8 +85,8 @@ def set_key(node: Any) -> str:
     return "c"
 
 
-# In this order, or the clone would copy the fork, too.
-STEPS: dict[str, Callable[[Any], str]] = {"set_key": set_key, "clone": clone, "fork": fork, "snapshot": snapshot}
+# In this order, so that the clone and the backup find one collection.
+STEPS = {step.__name__: step for step in (set_key, clone, backup, restore, fork, snapshot)}
 
 
 def rest(node: Any) -> None:

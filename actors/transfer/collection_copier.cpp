@@ -1,7 +1,5 @@
 #include "actors/transfer/collection_copier.hpp"
 
-#include <tuple>
-
 #include "actors/backup/graph_source.hpp"
 #include "actors/backup/whole_view.hpp"
 #include "actors/transfer/long_steps.hpp"
@@ -9,16 +7,17 @@
 #include "actors/transfer/stored_collection.hpp"
 #include "storage/apply/records.hpp"
 #include "storage/backup/archive_writer.hpp"
+#include "storage/backup/points_root.hpp"
 
 namespace waggle {
 namespace {
 constexpr std::size_t copy_page_bytes = 512u << 10;
 constexpr std::size_t copy_page_points = 512;
 constexpr std::uint64_t hashed_at_once = 10'000;  ///< others' long work waits for them
-constexpr int copies_max = 5;                      ///< of a collection that is written to meanwhile
+constexpr int copies_max = 5;                     ///< of a collection that is written to meanwhile
 
 /// The next points, hashed as they go by. None: that was all.
-result<std::vector<point>> next_page(point_cursor& points, content_digest& hash) {
+result<std::vector<point>> next_page(point_cursor& points, points_root& hash) {
   std::vector<point> page;
   for (std::size_t bytes = 0; bytes < copy_page_bytes && page.size() < copy_page_points;) {
     const auto p = points.next();
@@ -37,8 +36,9 @@ bool is_about_the_node(ec code) {
          code == ec::shutting_down || code == ec::io_error;
 }
 
+template <class Digest>
 collection_copier::reply<collection_copier::content> collection_copier::hash(point_cursor& points) {
-  content_digest so_far;
+  Digest so_far;
   while (true) {
     auto some = [&points, &so_far]() -> result<bool> {
       for (const auto upto = so_far.points() + hashed_at_once; so_far.points() < upto;) {
@@ -58,8 +58,10 @@ collection_copier::reply<collection_copier::content> collection_copier::hash(poi
   co_return content(count, so_far.take_hex());
 }
 
-collection_copier::reply<collection_copier::content> collection_copier::fill(point_cursor& points, const collection_record& aside, const employer& by) {
-  content_digest so_far;
+collection_copier::reply<collection_copier::content> collection_copier::fill(point_cursor& points,
+                                                                             const collection_record& aside,
+                                                                             const employer& by) {
+  points_root so_far;
   while (true) {
     if (const auto may = by.may_go_on(); !may) co_return may.error();
     auto read = [&points, &so_far] { return next_page(points, so_far); };
@@ -71,14 +73,15 @@ collection_copier::reply<collection_copier::content> collection_copier::fill(poi
   const auto count = so_far.points();
   const content sent(count, so_far.take_hex());
   point_cursor copied(node_.kv, to_, aside);
-  const auto there = co_await hash(copied);
+  const auto there = co_await hash<points_root>(copied);
   if (!there) co_return there.error();
   if (*there != sent) co_return failure::internal("the copy of a collection has other points than its source");
   co_return sent;
 }
 
 /// A graph that cannot be read, or is replaced meanwhile, is built again.
-collection_copier::reply<void> collection_copier::carry_graphs(const collection_record& source, const collection_record& aside, const employer& by) {
+collection_copier::reply<void> collection_copier::carry_graphs(const collection_record& source,
+                                                               const collection_record& aside, const employer& by) {
   const auto graphs = own_graphs(node_);
   for (std::uint32_t shard = 0; !source.spread && shard < source.config.shard_count; ++shard) {
     graph_piece_place place{{source.owner, source.id, shard_id(shard)}, source.config.hnsw};
@@ -96,8 +99,8 @@ collection_copier::reply<void> collection_copier::carry_graphs(const collection_
   co_return result<void>();
 }
 
-collection_copier::reply<void> collection_copier::copy(const tenant_view& view, const collection_record& source, collection_move& move,
-                                                       const employer& by) {
+collection_copier::reply<void> collection_copier::copy(const tenant_view& view, const collection_record& source,
+                                                       collection_move& move, const employer& by) {
   const std::optional<std::uint64_t> whatever;
   for (int copies = 1;; ++copies) {
     point_cursor points(view, source);
@@ -108,8 +111,10 @@ collection_copier::reply<void> collection_copier::copy(const tenant_view& view, 
 }
 
 /// PRECONDITION_FAILED when the source is not what it was when its last changes had that sum.
-collection_copier::reply<void> collection_copier::copy_unless(std::optional<std::uint64_t> written, point_cursor& points, const collection_record& source,
-                                                              collection_move& move, const employer& by, std::string_view label) {
+collection_copier::reply<void> collection_copier::copy_unless(std::optional<std::uint64_t> written,
+                                                              point_cursor& points, const collection_record& source,
+                                                              collection_move& move, const employer& by,
+                                                              std::string_view label, std::string_view digest) {
   if (const auto may = by.may_go_on(); !may) co_return may.error();
   auto config = source.config;
   if (!label.empty()) config.description = label;
@@ -120,14 +125,18 @@ collection_copier::reply<void> collection_copier::copy_unless(std::optional<std:
   result<void> done = co_await by.write_down(move);
   if (done) {
     const auto there = co_await fill(points, *aside, by);
-    if (there) std::tie(move.points, move.digest) = *there;
+    if (there) {
+      move.points = there->first;
+      move.digest = digest;
+    }
     done = there ? by.may_go_on() : result<void>(there.error());
   }
   if (done) done = co_await carry_graphs(source, *aside, by);
   if (done && written) {
     auto measure = [this, &move] { return measure_stored(node_.kv, from_, move.source); };
     const auto now = co_await run_blocking(node_.rt, std::move(measure));
-    if (!now || now->last_seqs != *written || now->record.updated_ms != source.updated_ms) done = failure(ec::precondition_failed);
+    if (!now || now->last_seqs != *written || now->record.updated_ms != source.updated_ms)
+      done = failure(ec::precondition_failed);
   }
   if (done) done = co_await by.write_down(move);
   tenant_entries::belongings with{source.notes, source.ttl_seconds, source.aliases};
@@ -145,7 +154,8 @@ collection_copier::reply<void> collection_copier::copy_unless(std::optional<std:
     if (taken) co_return done;
     done = taken.error();
     if (by.overwrites && done.error().code == ec::precondition_failed)
-      done = failure(ec::conflict, "The snapshots of the target's collection changed while they were saved; clone again");
+      done =
+          failure(ec::conflict, "The snapshots of the target's collection changed while they were saved; clone again");
   }
   // What nobody can say now is looked up when the job goes on.
   if (is_about_the_node(done.error().code)) co_return done;
@@ -155,9 +165,12 @@ collection_copier::reply<void> collection_copier::copy_unless(std::optional<std:
   co_return done;
 }
 
-// ---- handing over -----------------------------------------------------------------------------------------------------
+// ---- handing over
+// -----------------------------------------------------------------------------------------------------
 
-collection_copier::reply<collection_copier::sight> collection_copier::look_at(tenant_context owner, collection_id collection, std::int64_t now_ms) {
+collection_copier::reply<collection_copier::sight> collection_copier::look_at(tenant_context owner,
+                                                                              collection_id collection,
+                                                                              std::int64_t now_ms) {
   sight out;
   // First what tells of writes: the view may have more than that says, never less.
   auto measure = [&kv = node_.kv, owner, collection] { return measure_stored(kv, owner, collection); };
@@ -185,18 +198,25 @@ collection_copier::reply<void> collection_copier::hand_over(collection_move& mov
     if (!source) co_return source.error();
     const auto there = co_await is_in_place(move);
     if (!there) co_return there.error();
-    if (!source->record) co_return *there ? result<void>() : failure(ec::collection_not_found, "The source collection was deleted");
+    if (!source->record)
+      co_return *there ? result<void>() : failure(ec::collection_not_found, "The source collection was deleted");
     if (*there) {
       const auto has_all = co_await settle(*source, move);
       if (!has_all) co_return has_all.error();
       if (!*has_all) continue;
     } else {
       if (copies++ == copies_max)
-        co_return failure(ec::conflict, "The collection was not transferred because it is written to continuously; suspend its tenant and retry");
+        co_return failure(
+            ec::conflict,
+            "The collection was not transferred because it is written to continuously; suspend its tenant and retry");
       if (const auto kept = co_await removal.keep_snapshots(source->record->config.name); !kept) co_return kept.error();
-      point_cursor points(source->view, *source->record);
-      const auto copied = co_await copy_unless(source->last_seqs, points, *source->record, move, by);
-      if (!copied && (copied.error().code == ec::precondition_failed || copied.error().code == ec::collection_not_found)) continue;
+      point_cursor hashed(source->view, *source->record), points(source->view, *source->record);
+      const auto sent = co_await hash<content_digest>(hashed);
+      if (!sent) co_return sent.error();
+      const auto copied = co_await copy_unless(source->last_seqs, points, *source->record, move, by, "", sent->second);
+      if (!copied &&
+          (copied.error().code == ec::precondition_failed || copied.error().code == ec::collection_not_found))
+        continue;
       if (!copied) co_return copied.error();
     }
     const auto gone = co_await removal.remove(*source->record, source->last_seqs);
@@ -213,16 +233,19 @@ collection_copier::reply<bool> collection_copier::settle(const sight& source, co
   if (!copy) co_return copy.error();
   if (!copy->record) co_return false;
   point_cursor theirs(source.view, *source.record), ours(copy->view, *copy->record);
-  const auto there = co_await hash(theirs);
+  const auto there = co_await hash<content_digest>(theirs);
   if (!there) co_return there.error();
-  const auto here = co_await hash(ours);
+  const auto here = co_await hash<content_digest>(ours);
   if (!here) co_return here.error();
   // Only the new owner has written to it: that is the newer one.
   if (*there == *here || there->second == move.digest) co_return true;
   result<void> gone = failure(ec::conflict);
   if (here->second == move.digest) gone = co_await entries_.drop_unchanged(move.owner, move.copy, copy->last_seqs);
   if (!gone && gone.error().code != ec::conflict) co_return gone.error();
-  if (!gone) co_return failure(ec::conflict, "Both tenants have the collection and both have written to it; delete the one that you do not want");
+  if (!gone)
+    co_return failure(
+        ec::conflict,
+        "Both tenants have the collection and both have written to it; delete the one that you do not want");
   move.copy = {};
   co_return false;
 }

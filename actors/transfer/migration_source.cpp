@@ -1,7 +1,6 @@
 #include "actors/transfer/migration_source.hpp"
 
 #include "actors/runtime/jobs.hpp"
-#include "actors/transfer/stored_collection.hpp"
 #include "base/crypto.hpp"
 #include "storage/apply/keyspace.hpp"
 #include "storage/apply/records.hpp"
@@ -81,7 +80,10 @@ boost::asio::awaitable<result<void>> delete_migrated_source(const source_removal
   if (*source) {
     const auto digest = co_await migration_digest(node, removal.job, owner, **source);
     if (!digest) co_return digest.error();
-    if (*digest != move.digest)
+    auto measure = [&] { return measure_stored(node.kv, owner, move.source); };
+    const auto now = co_await run_blocking(node.rt, measure);
+    if (!now) co_return now.error();
+    if (*digest != move.digest || (move.write_mark && *move.write_mark != write_mark_of(*now)))
       co_return failure(ec::conflict, "The collection was written to after it was copied; it is kept");
     const std::optional<std::uint64_t> any_version;
     const auto dropped = co_await removal.remove(**source, any_version);

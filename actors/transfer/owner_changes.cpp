@@ -45,15 +45,12 @@ result<void> check_name_and_room(const kv_store& kv, const tenant_context& targe
                     growth_by(source.record.config, source.points, source.bytes));
 }
 
-collection_copier::reply<void> record_move(const collection_copier::employer& by, collection_move move) {
-  co_return co_await by.write_down(move);
-}
-
 }  // namespace
 
 collection_copier::reply<void> collection_copier::copy_stored(std::optional<std::uint64_t> written,
                                                               const stored_collection& source, collection_move& move,
-                                                              const employer& by, std::string_view label) {
+                                                              const employer& by, std::string_view label,
+                                                              std::string_view digest) {
   const auto quota = co_await entries_.quota_of(move.owner);
   auto check = [&] { return check_name_and_room(node_.kv, to_, quota, source, move.name); };
   if (const auto fits = co_await run_blocking(node_.rt, check); !fits) co_return fits;
@@ -62,7 +59,7 @@ collection_copier::reply<void> collection_copier::copy_stored(std::optional<std:
   if (!line) co_return line.error();
   for (int stagings = 1;; ++stagings) {
     point_cursor points(node_.kv, from_, source.record, *line);
-    const auto done = co_await copy_unless(written, points, source.record, move, by, label);
+    const auto done = co_await copy_unless(written, points, source.record, move, by, label, digest);
     // A restore in the target clears away a staged collection that is not on record.
     if (done || done.error().code != ec::collection_not_found || stagings == stagings_max) co_return done;
   }
@@ -90,15 +87,9 @@ collection_copier::reply<void> collection_copier::migrate(std::string plan, coll
   // Taken first, so that `finish` keeps a source that has anything the copy may lack.
   const auto digest = co_await migration_digest(node_, job_, from_, source->record);
   if (!digest) co_return digest.error();
-  employer recorder = by;
-  recorder.write_down = [&by, &digest](collection_move now) {
-    if (!now.digest.empty()) now.digest = *digest;
-    return record_move(by, std::move(now));
-  };
+  move.write_mark = write_mark_of(*source);
   const std::optional<std::uint64_t> any_version;
-  const auto done = co_await copy_stored(any_version, *source, move, recorder, "");
-  if (done) move.digest = *digest;
-  co_return done;
+  co_return co_await copy_stored(any_version, *source, move, by, "", *digest);
 }
 
 collection_copier::reply<void> collection_copier::change_owner(collection_move& move, const employer& by) {

@@ -3,6 +3,7 @@
 #include "storage/apply/records.hpp"
 #include "storage/apply/vector_rules.hpp"
 #include "storage/backup/collection_settings.hpp"
+#include "storage/backup/points_root.hpp"
 #include "storage/kv/kv_store.hpp"
 #include "storage/schema/collection_schema.hpp"
 #include "storage/schema/notes_document.hpp"
@@ -105,13 +106,12 @@ result<std::string> snapshot_file_writer::next_piece(const collection_store& sto
 }
 
 result<std::string> merkle_root_of(snapshot_cursor& points, const collection_store& store, const work_watch& watch) {
-  merkle_root root;
-  for (std::string bytes; !watch.stopped(); bytes.clear()) {
+  points_root root;
+  while (!watch.stopped()) {
     const auto next = points.next(store);
     if (!next) return next.error();
-    if (!*next) return to_hex(root.take());
-    native::append_point(bytes, **next);
-    root.add(merkle_root::of_leaf(byte_reader(bytes).text()));
+    if (!*next) return root.take_hex();
+    root.add(**next);
   }
   return failure(ec::shutting_down);
 }

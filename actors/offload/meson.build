@@ -1,4 +1,4 @@
-offload_deps = [client_dep, offloaded_objects_dep]
+offload_deps = [client_dep, jobs_dep, offloaded_objects_dep]
 offload_lib = static_library('waggle_offload',
   custom_target(kwargs: async_unit, output: 'offload.unity.cpp', input: [
     'fetch_cache.cpp', 'fetched_collection.cpp', 'in_place_collection.cpp',

@@ -1,4 +1,4 @@
-sharding_deps = [client_dep, control_dep]
+sharding_deps = [client_dep, control_dep, jobs_dep]
 sharding_lib = static_library('waggle_sharding',
   custom_target(kwargs: async_unit, output: 'sharding.unity.cpp', input: [
     'change_page.cpp', 'shard_calls.cpp', 'shard_host.cpp', 'shard_lines.cpp', 'shard_wire.cpp', 'spread_collections.cpp',

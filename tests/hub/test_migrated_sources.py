@@ -12,7 +12,8 @@ def write_standalone(switched, points):
     node = switched.node
     settings, environment = dict(node.settings), dict(node.environment)
     assert node.stop() == 0
-    node.settings = {"hub.enabled": "false", "auth.enabled": "false"}
+    node.settings = {key: value for key, value in settings.items() if key.startswith("logging")}
+    node.settings |= {"hub.enabled": "false", "auth.enabled": "false"}
     del node.environment["HIVEHUB_INBOUND_SERVICE_SECRET"]
     node.start().client().ok("PUT", "/collections/docs/points", {"points": points})
     assert node.stop() == 0

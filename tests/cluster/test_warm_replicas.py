@@ -207,13 +207,14 @@ def test_a_drain_waits_for_a_warm_successor(make_cluster):
     assert metric(new, BUILDS) == 0
 
 
+@pytest.mark.full
 def test_a_drain_waits_for_the_first_build(make_cluster):
     cluster = make_cluster(2, **ONE_GROUP)
     old, vectors = cluster.leader(), embeddings(8000, 512)
     (new,) = (node for node in cluster.nodes if node is not old)
     graph = {"m": 64, "ef_construction": 1000}  # for a build that outlasts a handover
     old.client().ok("POST", "/collections", {"name": "docs", "dimension": 512, "hnsw": graph})
-    upsert(old.client(), "docs", vectors)
+    upsert(old.client(), "docs", vectors, batch=len(vectors))  # No pause seals a part of them.
     with ThreadPoolExecutor(1) as pool:
         sealing = pool.submit(old.client().post, "/collections/docs/force-save")
         cluster.wait_until(

@@ -1,6 +1,7 @@
 #include "actors/tenancy/tenant_registry.hpp"
 
 #include <array>
+#include <chrono>
 #include <cstddef>
 #include <functional>
 #include <utility>
@@ -10,6 +11,7 @@
 #include "actors/client/node_records.hpp"
 #include "actors/client/tenant_roll.hpp"
 #include "actors/protocol/services.hpp"
+#include "actors/runtime/async_event.hpp"
 #include "base/crypto.hpp"
 #include "base/text_out.hpp"
 #include "base/uuid.hpp"
@@ -82,13 +84,19 @@ tenant_registry::reply<void> open_account(const tenant_registry& registry, tenan
   const auto account = co_await registry.roll.account(tenant);
   if (!account) co_return account.error();
   if (*account) co_return result<void>();
-  count_reads_op no_usage;
-  no_usage.lines.emplace_back().tenant = tenant;
-  const request_id once;
-  const auto group = registry.book.groups().home_of(tenant).id;
-  const auto entered = co_await registry.book.enter_reads(group, std::move(no_usage), once);
-  if (!entered) co_return entered.error();
-  co_return result<void>();
+  // The name is taken already, so the caller could not simply ask again after a change of the group's leader.
+  constexpr std::int64_t patience_us = 5'000'000;
+  constexpr std::chrono::milliseconds pause(50);
+  for (const auto until_us = registry.node.time.steady_us() + patience_us;;) {
+    count_reads_op no_usage;
+    no_usage.lines.emplace_back().tenant = tenant;
+    const request_id none;  // a repetition counts nothing
+    const auto group = registry.book.groups().home_of(tenant).id;
+    const auto entered = co_await registry.book.enter_reads(group, std::move(no_usage), none);
+    if (entered) co_return result<void>();
+    if (entered.error().code != ec::no_quorum || registry.node.time.steady_us() >= until_us) co_return entered.error();
+    co_await sleep_for(pause);
+  }
 }
 }  // namespace
 

@@ -1,6 +1,7 @@
 """Tenants' names and exports on three nodes."""
 
 import shutil
+import threading
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
@@ -67,8 +68,33 @@ def test_one_of_many_concurrent_requests_gets_a_name(make_local):
             assert sorted(pool.map(take, range(12), name * 12)) == [200] + [409] * 11
         retries = pool.map(lambda n: ask(n, "POST", TENANTS, {"name": "f"}, {"X-Waggle-Request-Id": "f"}), range(12))
         assert len({answer.json()["tenant_id"] for answer in retries}) == 1
-        distinct = pool.map(lambda n: ask(n, "POST", TENANTS, {"name": f"g{n}"}).status, range(48))
-        assert set(distinct) == {200}
+        distinct = pool.map(lambda n: ask(n, "POST", TENANTS, {"name": f"g{n}"}), range(48))
+        assert [answer.text for answer in distinct if answer.status != 200] == []
+
+
+def test_tenants_are_created_while_their_group_loses_its_leader(make_local):
+    cluster = make_local(3, **{"cluster.groups": 2})
+    cluster.wait_for_balanced_leaders()
+    control, other = (cluster.nodes[int(leader) - 1] for _, leader in sorted(cluster.shards().items()))
+    key, created, ended = operator_key(cluster), [], threading.Event()
+
+    def create(lane):
+        client = cluster.client(key, control)
+        while not ended.is_set():
+            created.append(client.ok("POST", TENANTS, {"name": f"{lane}-{len(created)}"})["tenant_id"])
+
+    with ThreadPoolExecutor(6) as pool:
+        lanes = [pool.submit(create, lane) for lane in range(6)]
+        try:
+            cluster.wait_until(lambda: len(created) > 20)
+            other.kill9()
+            before = len(created)
+            cluster.wait_until(lambda: len(created) > before + 20 or any(lane.done() for lane in lanes))
+        finally:
+            ended.set()
+    for lane in lanes:
+        lane.result()
+    assert len(set(created)) == cluster.client(key, control).ok("GET", TENANTS)["total"]
 
 
 def test_names_and_exports_survive_a_move_a_failover_and_a_restore(make_local):

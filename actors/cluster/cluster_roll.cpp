@@ -11,9 +11,7 @@ constexpr std::uint8_t version = 1;
 constexpr std::uint64_t all_groups = ~std::uint64_t{0};
 constexpr int answer_ms_max = 10'000;
 
-void write_tenant(byte_writer& w, const tenant_id& tenant) {
-  w.raw({reinterpret_cast<const char*>(tenant.bytes.data()), tenant.bytes.size()});
-}
+void write_tenant(byte_writer& w, const tenant_id& tenant) { w.raw({reinterpret_cast<const char*>(tenant.bytes.data()), tenant.bytes.size()}); }
 tenant_id read_tenant(byte_reader& r) {
   tenant_id tenant;
   for (auto& byte : tenant.bytes) byte = r.fixed<std::uint8_t>();
@@ -23,9 +21,7 @@ void write_maybe(byte_writer& w, const std::optional<tenant_id>& tenant) {
   w.fixed(static_cast<std::uint8_t>(tenant.has_value()));
   if (tenant) write_tenant(w, *tenant);
 }
-std::optional<tenant_id> read_maybe(byte_reader& r) {
-  return r.fixed<std::uint8_t>() == 1 ? std::optional(read_tenant(r)) : std::nullopt;
-}
+std::optional<tenant_id> read_maybe(byte_reader& r) { return r.fixed<std::uint8_t>() == 1 ? std::optional(read_tenant(r)) : std::nullopt; }
 
 failure unreadable() { return failure(ec::corrupt_data); }
 
@@ -37,8 +33,7 @@ result<tenant_roll::line> read_line(byte_reader& r) {
 }
 }  // namespace
 
-// ---- who has what
-// -------------------------------------------------------------------------------------------------------
+// ---- who has what -------------------------------------------------------------------------------------------------------
 
 result<cluster_roll::shares> cluster_roll::share(group_bits groups) const {
   shares out;
@@ -62,14 +57,11 @@ cluster_roll::chosen cluster_roll::in(group_bits groups) const {
 
 cluster_roll::reply<std::string> cluster_roll::ask_leader(std::uint64_t leader, question what) {
   auto answer = co_await lines_.call(leader, "roll", write(what), answer_ms_max);
-  if (!answer)
-    co_return failure(ec::no_quorum,
-                      "Node " + std::to_string(leader) + ", which leads some of the tenants, is unreachable; retry");
+  if (!answer) co_return failure(ec::no_quorum, "Node " + std::to_string(leader) + ", which leads some of the tenants, is unreachable; retry");
   co_return answer;
 }
 
-// ---- asking
-// -------------------------------------------------------------------------------------------------------------
+// ---- asking -------------------------------------------------------------------------------------------------------------
 
 cluster_roll::reply<std::optional<tenant_record>> cluster_roll::account(tenant_id tenant) {
   const auto& home = groups_.home_of(tenant);
@@ -93,14 +85,12 @@ cluster_roll::reply<std::optional<tenant_record>> cluster_roll::account(tenant_i
 }
 
 /// A tenant that changes groups meanwhile could be in the answer of neither.
-cluster_roll::reply<std::vector<tenant_roll::line>> cluster_roll::page(std::optional<tenant_id> after,
-                                                                       std::size_t most) {
+cluster_roll::reply<std::vector<tenant_roll::line>> cluster_roll::page(std::optional<tenant_id> after, std::size_t most) {
   const auto until_us = system_clock().steady_us() + std::int64_t{1000} * answer_ms_max;
   while (system_clock().steady_us() < until_us) {
     std::optional<std::uint64_t> homes;
     const auto none_crosses = [&] { return (homes = groups_.homes_version()).has_value(); };
-    auto waiting =
-        groups_.control().status->progressed.wait(none_crosses, wait_time(until_us - system_clock().steady_us()));
+    auto waiting = groups_.control().status->progressed.wait(none_crosses, wait_time(until_us - system_clock().steady_us()));
     if (!co_await std::move(waiting)) break;
     auto lines = co_await page_in(all_groups, after, most);
     if (!lines || homes == groups_.homes_version()) co_return lines;
@@ -108,9 +98,7 @@ cluster_roll::reply<std::vector<tenant_roll::line>> cluster_roll::page(std::opti
   co_return failure(ec::not_ready, "A tenant is being moved; retry");
 }
 
-cluster_roll::reply<std::vector<tenant_roll::line>> cluster_roll::page_in(group_bits groups,
-                                                                          std::optional<tenant_id> after,
-                                                                          std::size_t most) {
+cluster_roll::reply<std::vector<tenant_roll::line>> cluster_roll::page_in(group_bits groups, std::optional<tenant_id> after, std::size_t most) {
   const auto where = share(groups);
   if (!where) co_return where.error();
   auto lines = co_await page_of(in(where->here), after, most);
@@ -157,8 +145,7 @@ cluster_roll::reply<tenant_roll::sums> cluster_roll::sums_in(group_bits groups) 
 }
 
 /// Each source says how far it has looked; what lies behind the least of these comes with the next page.
-cluster_roll::reply<tenant_roll::idle_page> cluster_roll::idle_since(std::int64_t before_ms,
-                                                                     std::optional<tenant_id> after, std::size_t most) {
+cluster_roll::reply<tenant_roll::idle_page> cluster_roll::idle_since(std::int64_t before_ms, std::optional<tenant_id> after, std::size_t most) {
   const auto where = share(all_groups);
   if (!where) co_return where.error();
   auto page = co_await idle_of(in(where->here), before_ms, after, most);
@@ -185,13 +172,11 @@ cluster_roll::reply<tenant_roll::idle_page> cluster_roll::idle_since(std::int64_
     std::erase_if(page->tenants, [&least](const auto& one) { return least < one.tenant; });
     page->last = least;
   }
-  std::sort(page->tenants.begin(), page->tenants.end(),
-            [](const auto& a, const auto& b) { return a.tenant < b.tenant; });
+  std::sort(page->tenants.begin(), page->tenants.end(), [](const auto& a, const auto& b) { return a.tenant < b.tenant; });
   co_return page;
 }
 
-// ---- answering
-// ----------------------------------------------------------------------------------------------------------
+// ---- answering ----------------------------------------------------------------------------------------------------------
 
 cluster_roll::reply<std::string> cluster_roll::answer(std::string body) {
   const auto asked = read(body);

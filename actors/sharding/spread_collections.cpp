@@ -3,11 +3,11 @@
 #include "actors/data/collection_reader.hpp"
 #include "actors/protocol/account_board.hpp"
 #include "base/log.hpp"
-#include "storage/apply/account.hpp"
 #include "storage/apply/deleted_collection.hpp"
+#include "storage/kv/kv_store.hpp"
+#include "storage/apply/account.hpp"
 #include "storage/apply/history.hpp"
 #include "storage/apply/write_overlay.hpp"
-#include "storage/kv/kv_store.hpp"
 
 namespace waggle {
 namespace {
@@ -17,10 +17,7 @@ constexpr std::int64_t round_us = 1'000'000, after_failure_us = 10'000'000, catc
 constexpr std::int64_t sweep_after_ms = limits::ask_deadline_ms_max + 5000;
 
 counter_cell& spread_that(metric_registry& metrics, std::string_view ended) {
-  return metrics
-      .family(metric_kind::counter, "waggle_collections_spread_total",
-              "Collections that this node distributed over replication groups", {"result"})
-      .counter({ended});
+  return metrics.family(metric_kind::counter, "waggle_collections_spread_total", "Collections that this node distributed over replication groups", {"result"}).counter({ended});
 }
 }  // namespace
 
@@ -48,8 +45,7 @@ void spread_collections::stop() {
   lines_.stop();
 }
 
-// ---- for requests
-// -------------------------------------------------------------------------------------------------------
+// ---- for requests -------------------------------------------------------------------------------------------------------
 
 spread_collections::reply<bool> spread_collections::flush(call_context& scope, const collection_record& of) {
   std::vector<shard_call> calls;
@@ -68,8 +64,7 @@ boost::asio::awaitable<void> spread_collections::made(call_context& scope, const
 }
 
 boost::asio::awaitable<void> spread_collections::changed(call_context& scope, const collection_record& record) {
-  static_cast<void>(
-      co_await writer_.catch_up(record, std::min(scope.deadline_us(), steady_now_us() + catch_up_us_max)));
+  static_cast<void>(co_await writer_.catch_up(record, std::min(scope.deadline_us(), steady_now_us() + catch_up_us_max)));
 }
 
 spread_collections::reply<void> spread_collections::drop_all(tenant_context who) {
@@ -82,8 +77,7 @@ spread_collections::reply<void> spread_collections::drop_all(tenant_context who)
   co_return result<void>();
 }
 
-// ---- upkeep
-// -------------------------------------------------------------------------------------------------------------
+// ---- upkeep -------------------------------------------------------------------------------------------------------------
 
 void spread_collections::take(const std::vector<catalog_change>& changes) {
   for (const auto& change : changes)
@@ -111,8 +105,7 @@ std::uint32_t spread_collections::shards_for(const spread_state& state) const {
 
 result<spread_collections::chores> spread_collections::find_chores(const tenant_context& who) const {
   const auto& tenant = who.tenant();
-  const auto moment =
-      with_.node.kv.snapshot(tenant);  // a collection that is restored meanwhile must be in one of the lists
+  const auto moment = with_.node.kv.snapshot(tenant);  // a collection that is restored meanwhile must be in one of the lists
   const write_overlay store(with_.node.kv, moment.get());
   const tenant_keyspace keys(who);
   auto states = spread_states_of(store, tenant);
@@ -128,25 +121,20 @@ result<spread_collections::chores> spread_collections::find_chores(const tenant_
   if (!retention) return retention.error();
   chores found{who, {}, {}, {}, std::move(*retention)};
   for (const auto& state : *states)
-    if (!state.is_dropped ||
-        !state.answers_retries(*states, position, with_.node.request_ids, with_.node.time.unix_ms()))
-      found.states.push_back(state);
+    if (!state.is_dropped || !state.answers_retries(*states, position, with_.node.request_ids, with_.node.time.unix_ms())) found.states.push_back(state);
   for (auto& record : *records) {
     if (record.spread) {
       const auto state = std::ranges::find(found.states, record.spread->first, &spread_state::first);
       if (state != found.states.end() && !with_.stays_at_home(record))
-        if (const auto shards = shards_for(*state); shards > record.config.shard_count)
-          found.to_spread.emplace_back(record, shards);
+        if (const auto shards = shards_for(*state); shards > record.config.shard_count) found.to_spread.emplace_back(record, shards);
       found.spread.push_back(std::move(record));
       continue;
     }
     if (!may_spread() || record.offloaded() || with_.stays_at_home(record)) continue;
-    const collection_reader reader(std::make_shared<const collection_record>(record), with_.node.kv, with_.node.time,
-                                   {});
+    const collection_reader reader(std::make_shared<const collection_record>(record), with_.node.kv, with_.node.time, {});
     const auto now = reader.summary();
     if (!now) return now.error();
-    if (record.config.shard_count == 1 && !with_.split.exceeded({now->counters.points, now->counters.bytes}, 1))
-      continue;
+    if (record.config.shard_count == 1 && !with_.split.exceeded({now->counters.points, now->counters.bytes}, 1)) continue;
     const auto shards = record.config.shard_count > 1 ? record.config.shard_count : with_.book.groups().size() - 1;
     found.to_spread.emplace_back(std::move(record), shards);
   }
@@ -162,14 +150,11 @@ spread_collections::reply<void> spread_collections::find_tenants() {
   std::vector<tenant_id> led;
   auto list = [&] {
     return visit_accounts(with_.node.kv, std::nullopt, [&](const tenant_id& tenant, const tenant_record& account) {
-      if (with_.book.groups().leads(tenant) && (account.annexes != 0 || (account.now.collections != 0 && may_spread())))
-        led.push_back(tenant);
+      if (with_.book.groups().leads(tenant) && (account.annexes != 0 || (account.now.collections != 0 && may_spread()))) led.push_back(tenant);
       return !calls_.stopping();
     });
   };
-  if (const auto listed = co_await run_in(with_.node.rt, work_class::maintenance, tenant_id{}, std::move(list));
-      !listed)
-    co_return listed;
+  if (const auto listed = co_await run_in(with_.node.rt, work_class::maintenance, tenant_id{}, std::move(list)); !listed) co_return listed;
   for (const auto& tenant : led) {
     if (calls_.stopping()) break;
     const auto found = co_await load_chores(tenant);
@@ -195,8 +180,7 @@ std::uint64_t spread_collections::leadership() const {
 
 boost::asio::awaitable<void> spread_collections::run() {
   constexpr std::int64_t rest_per_round = 10, rest_us_max = 30'000'000;
-  std::optional<std::uint64_t>
-      scanned_for;  // A restart scans again, and so finds the tenants of the round that failed.
+  std::optional<std::uint64_t> scanned_for;  // A restart scans again, and so finds the tenants of the round that failed.
   while (!calls_.stopping()) {
     if (const auto now = leadership(); now != scanned_for && with_.book.groups().size() > 2) {
       if (const auto found = co_await find_tenants()) scanned_for = now;
@@ -227,20 +211,16 @@ boost::asio::awaitable<bool> spread_collections::tend(tenant_id tenant) {
   if (!found) co_return true;
   // What fails is found again in the next round.
   for (const auto& state : found->states) {
-    if (state.now == phase::retired ||
-        (state.now == phase::filling && !with_.jobs.find({job_class::resharding, tenant, state.collection}))) {
+    if (state.now == phase::retired || (state.now == phase::filling && !with_.jobs.find({job_class::resharding, tenant, state.collection}))) {
       // Requests that opened the collection before it was resharded still read the old shards.
-      const auto replaces_it = [&](const spread_state& next) {
-        return next.collection == state.collection && next.now == phase::serving && next.has_old_points;
-      };
+      const auto replaces_it = [&](const spread_state& next) { return next.collection == state.collection && next.now == phase::serving && next.has_old_points; };
       if (state.kept_until != 0 && std::ranges::any_of(found->states, replaces_it)) continue;
       if (found->retention.needed.contains(state.first)) {
         co_await retention_.archive(tenant, state);
         continue;
       }
       const auto record = std::ranges::find(found->spread, state.collection, &collection_record::id);
-      const bool aborted =
-          record != found->spread.end() && state.shards_before != 0 && state.first > record->spread->first;
+      const bool aborted = record != found->spread.end() && state.shards_before != 0 && state.first > record->spread->first;
       const collection_record* fenced = aborted ? &*record : nullptr;
       static_cast<void>(co_await spreader_.drop(tenant, state, fenced));
     } else if (state.has_old_points && std::abs(with_.node.time.unix_ms() - state.since_ms) > sweep_after_ms) {
@@ -249,11 +229,9 @@ boost::asio::awaitable<bool> spread_collections::tend(tenant_id tenant) {
     }
   }
   co_await retention_.run(tenant, found->retention);
-  for (const auto& record : found->spread)
-    static_cast<void>(co_await writer_.catch_up(record, steady_now_us() + catch_up_us_max));
+  for (const auto& record : found->spread) static_cast<void>(co_await writer_.catch_up(record, steady_now_us() + catch_up_us_max));
   // One at a time: it is as much work as writing the collection was.
-  if (found->retention.allows_split && !found->to_spread.empty() && (!last_job_ || last_job_->outcome().has_value()) &&
-      !is_resting(tenant)) {
+  if (found->retention.allows_split && !found->to_spread.empty() && (!last_job_ || last_job_->outcome().has_value()) && !is_resting(tenant)) {
     // In turns, so that one which keeps failing does not block the tenant's others.
     const auto& next = found->to_spread[turn_++ % found->to_spread.size()];
     last_job_ = start_spreading(found->who, next.first, next.second);
@@ -261,22 +239,15 @@ boost::asio::awaitable<bool> spread_collections::tend(tenant_id tenant) {
   co_return !found->states.empty() || !found->to_spread.empty();
 }
 
-job_handle spread_collections::start_spreading(const tenant_context& who, const collection_record& record,
-                                               std::uint32_t shards) {
-  return with_.jobs.join_or_run({job_class::resharding, record.owner, record.id},
-                                [this, who, record, shards](durable_job&) { return spread(who, record, shards); });
+job_handle spread_collections::start_spreading(const tenant_context& who, const collection_record& record, std::uint32_t shards) {
+  return with_.jobs.join_or_run({job_class::resharding, record.owner, record.id}, [this, who, record, shards](durable_job&) { return spread(who, record, shards); });
 }
 
-spread_collections::reply<void> spread_collections::spread(tenant_context who, collection_record record,
-                                                           std::uint32_t shards) {
+spread_collections::reply<void> spread_collections::spread(tenant_context who, collection_record record, std::uint32_t shards) {
   const auto done = co_await spreader_.spread(who, record, shards);
   (done ? completed_ : failed_).add();
-  log_event(done ? log_level::info : log_level::warn, "cluster",
-            done ? "a collection was spread over groups" : "a collection was not spread over groups",
-            {{"tenant", to_string(record.owner)},
-             {"collection", to_string(record.id)},
-             {"shards", shards},
-             {"why", done ? "" : done.error().message + " " + done.error().log_text}});
+  log_event(done ? log_level::info : log_level::warn, "cluster", done ? "a collection was spread over groups" : "a collection was not spread over groups",
+            {{"tenant", to_string(record.owner)}, {"collection", to_string(record.id)}, {"shards", shards}, {"why", done ? "" : done.error().message + " " + done.error().log_text}});
   const std::lock_guard guard(lock_);
   if (!done) not_before_us_[record.owner] = steady_now_us() + after_failure_us;
   noted_.insert(record.owner);

@@ -1,7 +1,6 @@
 #pragma once
-// Collections over several groups (ADR 0046): the parts together, and the upkeep of those whose tenants this node
-// leads. It spreads what is to be spread, drops the shards of what is gone, and counts what no writer has: points that
-// ended, writes whose leader died. Owned by the node; any thread.
+// Collections over several groups (ADR 0046): the parts together, and the upkeep of those whose tenants this node leads. It spreads what is to be spread,
+// drops the shards of what is gone, and counts what no writer has: points that ended, writes whose leader died. Owned by the node; any thread.
 #include <set>
 
 #include "actors/client/tenant_grants.hpp"
@@ -25,9 +24,9 @@ class spread_collections final : public spread_access {
     shard_host::front_end qdrant;
     split_policy split;                ///< a collection with more is spread, whatever it was made with
     std::function<bool()> may_spread;  ///< there are other nodes, and all understand it
-    std::function<bool(const tenant_id&)> is_left_alone;          ///< it is being erased, or restored
+    std::function<bool(const tenant_id&)> is_left_alone;  ///< it is being erased, or restored
     std::function<bool(const collection_record&)> stays_at_home;  ///< something fills or reads it past the front door
-    bool keeps_history = false;                                   ///< point-in-time recovery is configured
+    bool keeps_history = false;  ///< point-in-time recovery is configured
   };
   explicit spread_collections(parts with);
 
@@ -43,14 +42,9 @@ class spread_collections final : public spread_access {
   /// On a group's thread.
   void take(const std::vector<catalog_change>& changes);
 
-  std::shared_ptr<const shard_line> line_to(call_context& scope, const collection_record& of) override {
-    return lines_.line_to(scope, of);
-  }
-  reply<void> run_waiting(call_context& scope, const std::function<void()>& work) override {
-    return lines_.run_waiting(scope, work);
-  }
-  reply<write_outcome> write(call_context& scope, const collection_record& to,
-                             std::shared_ptr<write_command> command) override {
+  std::shared_ptr<const shard_line> line_to(call_context& scope, const collection_record& of) override { return lines_.line_to(scope, of); }
+  reply<void> run_waiting(call_context& scope, const std::function<void()>& work) override { return lines_.run_waiting(scope, work); }
+  reply<write_outcome> write(call_context& scope, const collection_record& to, std::shared_ptr<write_command> command) override {
     return writer_.write(scope, to, std::move(command));
   }
   reply<bool> flush(call_context& scope, const collection_record& of) override;
@@ -95,7 +89,7 @@ class spread_collections final : public spread_access {
   spreader spreader_;
   counter_cell &completed_, &failed_;
   std::mutex lock_;
-  std::set<tenant_id> noted_;                        ///< who may have chores
+  std::set<tenant_id> noted_;  ///< who may have chores
   std::map<tenant_id, std::int64_t> not_before_us_;  ///< after it has failed
   // The upkeep's own:
   job_handle last_job_;

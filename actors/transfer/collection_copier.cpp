@@ -14,7 +14,7 @@ namespace {
 constexpr std::size_t copy_page_bytes = 512u << 10;
 constexpr std::size_t copy_page_points = 512;
 constexpr std::uint64_t hashed_at_once = 10'000;  ///< others' long work waits for them
-constexpr int copies_max = 5;                     ///< of a collection that is written to meanwhile
+constexpr int copies_max = 5;                      ///< of a collection that is written to meanwhile
 
 /// The next points, hashed as they go by. None: that was all.
 result<std::vector<point>> next_page(point_cursor& points, points_root& hash) {
@@ -58,9 +58,7 @@ collection_copier::reply<collection_copier::content> collection_copier::hash(poi
   co_return content(count, so_far.take_hex());
 }
 
-collection_copier::reply<collection_copier::content> collection_copier::fill(point_cursor& points,
-                                                                             const collection_record& aside,
-                                                                             const employer& by) {
+collection_copier::reply<collection_copier::content> collection_copier::fill(point_cursor& points, const collection_record& aside, const employer& by) {
   points_root so_far;
   while (true) {
     if (const auto may = by.may_go_on(); !may) co_return may.error();
@@ -80,8 +78,7 @@ collection_copier::reply<collection_copier::content> collection_copier::fill(poi
 }
 
 /// A graph that cannot be read, or is replaced meanwhile, is built again.
-collection_copier::reply<void> collection_copier::carry_graphs(const collection_record& source,
-                                                               const collection_record& aside, const employer& by) {
+collection_copier::reply<void> collection_copier::carry_graphs(const collection_record& source, const collection_record& aside, const employer& by) {
   const auto graphs = own_graphs(node_);
   for (std::uint32_t shard = 0; !source.spread && shard < source.config.shard_count; ++shard) {
     graph_piece_place place{{source.owner, source.id, shard_id(shard)}, source.config.hnsw};
@@ -99,8 +96,8 @@ collection_copier::reply<void> collection_copier::carry_graphs(const collection_
   co_return result<void>();
 }
 
-collection_copier::reply<void> collection_copier::copy(const tenant_view& view, const collection_record& source,
-                                                       collection_move& move, const employer& by) {
+collection_copier::reply<void> collection_copier::copy(const tenant_view& view, const collection_record& source, collection_move& move,
+                                                       const employer& by) {
   const std::optional<std::uint64_t> whatever;
   for (int copies = 1;; ++copies) {
     point_cursor points(view, source);
@@ -111,10 +108,8 @@ collection_copier::reply<void> collection_copier::copy(const tenant_view& view, 
 }
 
 /// PRECONDITION_FAILED when the source is not what it was when its last changes had that sum.
-collection_copier::reply<void> collection_copier::copy_unless(std::optional<std::uint64_t> written,
-                                                              point_cursor& points, const collection_record& source,
-                                                              collection_move& move, const employer& by,
-                                                              std::string_view label, std::string_view digest) {
+collection_copier::reply<void> collection_copier::copy_unless(std::optional<std::uint64_t> written, point_cursor& points, const collection_record& source,
+                                                              collection_move& move, const employer& by, std::string_view label, std::string_view digest) {
   if (const auto may = by.may_go_on(); !may) co_return may.error();
   auto config = source.config;
   if (!label.empty()) config.description = label;
@@ -135,8 +130,7 @@ collection_copier::reply<void> collection_copier::copy_unless(std::optional<std:
   if (done && written) {
     auto measure = [this, &move] { return measure_stored(node_.kv, from_, move.source); };
     const auto now = co_await run_blocking(node_.rt, std::move(measure));
-    if (!now || now->last_seqs != *written || now->record.updated_ms != source.updated_ms)
-      done = failure(ec::precondition_failed);
+    if (!now || now->last_seqs != *written || now->record.updated_ms != source.updated_ms) done = failure(ec::precondition_failed);
   }
   if (done) done = co_await by.write_down(move);
   tenant_entries::belongings with{source.notes, source.ttl_seconds, source.aliases};
@@ -154,8 +148,7 @@ collection_copier::reply<void> collection_copier::copy_unless(std::optional<std:
     if (taken) co_return done;
     done = taken.error();
     if (by.overwrites && done.error().code == ec::precondition_failed)
-      done =
-          failure(ec::conflict, "The snapshots of the target's collection changed while they were saved; clone again");
+      done = failure(ec::conflict, "The snapshots of the target's collection changed while they were saved; clone again");
   }
   // What nobody can say now is looked up when the job goes on.
   if (is_about_the_node(done.error().code)) co_return done;
@@ -165,12 +158,9 @@ collection_copier::reply<void> collection_copier::copy_unless(std::optional<std:
   co_return done;
 }
 
-// ---- handing over
-// -----------------------------------------------------------------------------------------------------
+// ---- handing over -----------------------------------------------------------------------------------------------------
 
-collection_copier::reply<collection_copier::sight> collection_copier::look_at(tenant_context owner,
-                                                                              collection_id collection,
-                                                                              std::int64_t now_ms) {
+collection_copier::reply<collection_copier::sight> collection_copier::look_at(tenant_context owner, collection_id collection, std::int64_t now_ms) {
   sight out;
   // First what tells of writes: the view may have more than that says, never less.
   auto measure = [&kv = node_.kv, owner, collection] { return measure_stored(kv, owner, collection); };
@@ -198,25 +188,20 @@ collection_copier::reply<void> collection_copier::hand_over(collection_move& mov
     if (!source) co_return source.error();
     const auto there = co_await is_in_place(move);
     if (!there) co_return there.error();
-    if (!source->record)
-      co_return *there ? result<void>() : failure(ec::collection_not_found, "The source collection was deleted");
+    if (!source->record) co_return *there ? result<void>() : failure(ec::collection_not_found, "The source collection was deleted");
     if (*there) {
       const auto has_all = co_await settle(*source, move);
       if (!has_all) co_return has_all.error();
       if (!*has_all) continue;
     } else {
       if (copies++ == copies_max)
-        co_return failure(
-            ec::conflict,
-            "The collection was not transferred because it is written to continuously; suspend its tenant and retry");
+        co_return failure(ec::conflict, "The collection was not transferred because it is written to continuously; suspend its tenant and retry");
       if (const auto kept = co_await removal.keep_snapshots(source->record->config.name); !kept) co_return kept.error();
       point_cursor hashed(source->view, *source->record), points(source->view, *source->record);
       const auto sent = co_await hash<content_digest>(hashed);
       if (!sent) co_return sent.error();
       const auto copied = co_await copy_unless(source->last_seqs, points, *source->record, move, by, "", sent->second);
-      if (!copied &&
-          (copied.error().code == ec::precondition_failed || copied.error().code == ec::collection_not_found))
-        continue;
+      if (!copied && (copied.error().code == ec::precondition_failed || copied.error().code == ec::collection_not_found)) continue;
       if (!copied) co_return copied.error();
     }
     const auto gone = co_await removal.remove(*source->record, source->last_seqs);
@@ -242,10 +227,7 @@ collection_copier::reply<bool> collection_copier::settle(const sight& source, co
   result<void> gone = failure(ec::conflict);
   if (here->second == move.digest) gone = co_await entries_.drop_unchanged(move.owner, move.copy, copy->last_seqs);
   if (!gone && gone.error().code != ec::conflict) co_return gone.error();
-  if (!gone)
-    co_return failure(
-        ec::conflict,
-        "Both tenants have the collection and both have written to it; delete the one that you do not want");
+  if (!gone) co_return failure(ec::conflict, "Both tenants have the collection and both have written to it; delete the one that you do not want");
   move.copy = {};
   co_return false;
 }

@@ -7,8 +7,7 @@
 
 namespace waggle {
 namespace {
-constexpr std::array<std::string_view, 6> statuses = {"pending", "in_progress", "completed",
-                                                      "failed",  "rolled_back", "skipped"};
+constexpr std::array<std::string_view, 6> statuses = {"pending", "in_progress", "completed", "failed", "rolled_back", "skipped"};
 constexpr std::array<std::string_view, 7> phases = {"planned",     "executing", "executed", "rolling_back",
                                                     "rolled_back", "finishing", "finished"};
 }  // namespace
@@ -31,10 +30,7 @@ std::string encode_move(const collection_move& m) {
   std::string out;
   json_writer w(out);
   w.begin_object().member("source", m.source.value).member("name", m.name).member("owner", to_string(m.owner));
-  w.member("status", name_of(m.status))
-      .member("error", m.error)
-      .member("points", m.points)
-      .member("snapshots", m.snapshots);
+  w.member("status", name_of(m.status)).member("error", m.error).member("points", m.points).member("snapshots", m.snapshots);
   w.member("copy", m.copy.value).member("digest", m.digest).member("migrated_ms", m.migrated_ms);
   if (m.write_mark) w.member("write_mark", *m.write_mark);
   w.member("source_deleted", m.source_deleted).end_object();
@@ -62,14 +58,8 @@ result<collection_move> decode_move(std::string_view json) {
 std::string encode_plan(const migration_plan& p) {
   std::string out;
   json_writer w(out);
-  w.begin_object()
-      .member("id", p.id)
-      .member("default_owner", to_string(p.default_owner))
-      .member("phase", name_of(p.phase));
-  w.member("created_ms", p.created_ms)
-      .member("started_ms", p.started_ms)
-      .member("completed_ms", p.completed_ms)
-      .end_object();
+  w.begin_object().member("id", p.id).member("default_owner", to_string(p.default_owner)).member("phase", name_of(p.phase));
+  w.member("created_ms", p.created_ms).member("started_ms", p.started_ms).member("completed_ms", p.completed_ms).end_object();
   return out;
 }
 

@@ -27,9 +27,9 @@ struct collection_move {
   move_status status = move_status::pending;
   std::string error;  ///< code and sentence; "" = none
   std::uint64_t points = 0;
-  std::uint64_t snapshots = 0;                   ///< stay behind
-  collection_id copy;                            ///< the owner's; 0: there is none
-  std::string digest;                            ///< of all points, once the copy was found to have the same
+  std::uint64_t snapshots = 0;    ///< stay behind
+  collection_id copy;             ///< the owner's; 0: there is none
+  std::string digest;             ///< of all points, once the copy was found to have the same
   std::optional<std::uint64_t> write_mark = {};  ///< of a migration's source when it was copied
   std::int64_t migrated_ms = 0;
   bool source_deleted = false;
@@ -42,20 +42,11 @@ std::string move_key(collection_id source);
 std::string unfinished_name(std::string_view plan, collection_id source);
 bool is_unfinished_name(std::string_view name);
 
-enum class migration_phase : std::uint8_t {
-  planned,
-  executing,
-  executed,
-  rolling_back,
-  rolled_back,
-  finishing,
-  finished
-};
+enum class migration_phase : std::uint8_t { planned, executing, executed, rolling_back, rolled_back, finishing, finished };
 std::string_view name_of(migration_phase phase);
 /// It has a job to do, also after a restart.
 inline bool is_at_work(migration_phase phase) {
-  return phase == migration_phase::executing || phase == migration_phase::rolling_back ||
-         phase == migration_phase::finishing;
+  return phase == migration_phase::executing || phase == migration_phase::rolling_back || phase == migration_phase::finishing;
 }
 
 struct migration_plan {
@@ -63,10 +54,10 @@ struct migration_plan {
   tenant_id default_owner;
   migration_phase phase = migration_phase::planned;
   std::int64_t created_ms = 0;
-  std::int64_t started_ms = 0;         ///< of the phase that works, or worked last
-  std::int64_t completed_ms = 0;       ///< 0: not yet
-  bool dry_run = false;                ///< never written down
-  bool stopped = false;                ///< its phase has a job to do, and none runs; never written down
+  std::int64_t started_ms = 0;    ///< of the phase that works, or worked last
+  std::int64_t completed_ms = 0;  ///< 0: not yet
+  bool dry_run = false;           ///< never written down
+  bool stopped = false;           ///< its phase has a job to do, and none runs; never written down
   std::vector<collection_move> moves;  ///< by name; records of their own
 };
 /// Without the moves.

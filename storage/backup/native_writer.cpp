@@ -24,11 +24,7 @@ class native_writer {
     write_backup_members(w, about);
     if (base) w.member("base_checksum", base->checksum);
     w.member("taken_ms", view_.now_ms()).end_object();
-    return out_.begin(documents          ? native::version_with_documents
-                      : new_vector_kinds ? native::version_with_vectors
-                      : graphs_          ? native::version_with_graphs
-                                         : native::first_version,
-                      text);
+    return out_.begin(documents ? native::version_with_documents : new_vector_kinds ? native::version_with_vectors : graphs_ ? native::version_with_graphs : native::first_version, text);
   }
 
   result<void> write(const viewed_collection& one, const native_base* base) {
@@ -38,8 +34,7 @@ class native_writer {
     std::optional<std::vector<changed_point>> changed;
     const native::file::section* before = nullptr;
     if (base) {
-      const auto found =
-          std::ranges::find_if(base->sections, [&now](const auto& s) { return s.at.collection == now->collection; });
+      const auto found = std::ranges::find_if(base->sections, [&now](const auto& s) { return s.at.collection == now->collection; });
       if (found != base->sections.end()) before = &*found;
     }
     if (before) {
@@ -58,8 +53,7 @@ class native_writer {
   result<void> end() { return out_.end(); }
 
  private:
-  result<void> begin_collection(const viewed_collection& one, const native::progress& now,
-                                const native::progress* since) {
+  result<void> begin_collection(const viewed_collection& one, const native::progress& now, const native::progress* since) {
     std::string text;
     json_writer w(text);
     w.begin_object();
@@ -91,8 +85,7 @@ class native_writer {
 
   result<void> write_changes(const collection_record& record, std::span<const changed_point> changed) {
     while (!changed.empty()) {
-      const auto some = points_in(
-          view_, record, changed.first(std::min(record.spread ? collection_store::keys_at_once : 1, changed.size())));
+      const auto some = points_in(view_, record, changed.first(std::min(record.spread ? collection_store::keys_at_once : 1, changed.size())));
       if (!some) return unreadable(record.config.name, some.error());
       for (std::size_t i = 0; i < some->size(); ++i)
         if (auto added = (*some)[i] ? out_.add(*(*some)[i]) : out_.add_gone(changed[i].id); !added) return added;
@@ -110,10 +103,8 @@ class native_writer {
       const auto head = piece ? head_of_graph_piece(*piece) : piece.error();
       if (!head || head->first != place.first || (graph && head->graph != *graph)) {
         log_event(log_level::warn, "backups", "a backup has a shard's points without their graph",
-                  {{"tenant", to_string(record.owner)},
-                   {"collection", to_string(record.id)},
-                   {"why", piece ? "its segment was merged meanwhile"
-                                 : piece.error().message + " " + piece.error().log_text}});
+                  {{"tenant", to_string(record.owner)}, {"collection", to_string(record.id)},
+                   {"why", piece ? "its segment was merged meanwhile" : piece.error().message + " " + piece.error().log_text}});
         break;
       }
       graph = head->graph;
@@ -130,18 +121,11 @@ class native_writer {
 
 }  // namespace
 
-result<void> write_native_archive(const tenant_view& view, const std::vector<const viewed_collection*>& what,
-                                  const backup_record& about, const native_base* base, const graph_source& graphs,
-                                  packed_output& out, const work_watch& watch) {
+result<void> write_native_archive(const tenant_view& view, const std::vector<const viewed_collection*>& what, const backup_record& about,
+                                  const native_base* base, const graph_source& graphs, packed_output& out, const work_watch& watch) {
   native_writer writer(view, graphs, out, watch);
-  const bool documents =
-      std::ranges::any_of(what, [](const auto* one) { return one->record.schema()->stages_documents(); });
-  if (auto begun = writer.begin(
-          about, base,
-          std::ranges::any_of(what, [](const auto* one) { return one->record.config.has_new_vector_kinds(); }),
-          documents);
-      !begun)
-    return begun;
+  const bool documents = std::ranges::any_of(what, [](const auto* one) { return one->record.schema()->stages_documents(); });
+  if (auto begun = writer.begin(about, base, std::ranges::any_of(what, [](const auto* one) { return one->record.config.has_new_vector_kinds(); }), documents); !begun) return begun;
   for (const auto* one : what)
     if (auto written = writer.write(*one, base); !written) return written;
   return writer.end();

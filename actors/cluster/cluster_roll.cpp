@@ -76,8 +76,8 @@ cluster_roll::reply<std::optional<tenant_record>> cluster_roll::account(tenant_i
   }
   question what{kind::account, all_groups, tenant, 0, 0};
   const auto answer = co_await ask_leader(leader, std::move(what));
-  if (!answer && !here) co_return answer.error();
-  if (!answer || answer->empty()) co_return std::optional<tenant_record>();
+  if (!answer) co_return answer.error();
+  if (answer->empty()) co_return std::optional<tenant_record>();
   byte_reader r(*answer);
   auto found = read_line(r);
   if (!found || !r.done()) co_return unreadable();

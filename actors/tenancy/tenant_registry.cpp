@@ -82,8 +82,8 @@ tenant_registry::reply<void> write_name(const tenant_registry& registry, tenant_
 /// Statistics, moves and cluster backups know a tenant by its account, which an entry without usage opens.
 tenant_registry::reply<void> open_account(const tenant_registry& registry, tenant_id tenant) {
   const auto account = co_await registry.roll.account(tenant);
-  if (!account) co_return account.error();
-  if (*account) co_return result<void>();
+  if (!account && account.error().code != ec::no_quorum) co_return account.error();
+  if (account && *account) co_return result<void>();
   // The name is taken already, so the caller could not simply ask again after a change of the group's leader.
   constexpr std::int64_t patience_us = 5'000'000;
   constexpr std::chrono::milliseconds pause(50);

@@ -16,6 +16,8 @@
 
 namespace waggle {
 
+class tenant_view;
+
 template <class T>
 using backup_reply = boost::asio::awaitable<result<T>>;
 
@@ -38,6 +40,10 @@ struct backup_dependencies {
   std::function<bool()> paused;  ///< schedules wait, because the cluster is being restored
   /// The tenant's expired points are not deleted while the result lives.
   std::function<std::shared_ptr<void>(const tenant_id&)> pause_expiry;
+  /// The tenant as the archive has it at a time. The flag outlives the call.
+  std::function<backup_reply<std::shared_ptr<tenant_view>>(tenant_context, std::int64_t at_ms,
+                                                           const std::atomic<bool>& stop)>
+      view_archived;
 };
 
 struct backup_context : backup_dependencies {

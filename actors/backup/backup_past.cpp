@@ -22,9 +22,15 @@ backup_reply<saved_points> backup_restorer::find_saved(tenant_context who, const
   saved_points from;
   if (wish.backup_id.empty()) {
     // Whatever is forgotten from now on, the view keeps it.
-    auto take = [this, who, lsn = wish.lsn] { return tenant_view::take_past(with_.node.kv, who, with_.node.time.unix_ms(), lsn); };
-    auto view = co_await run_blocking(with_.node.rt, std::move(take));
-    if (!view) co_return view.error();
+    auto take = [this, who, lsn = wish.lsn]() -> result<std::shared_ptr<tenant_view>> {
+      auto past = tenant_view::take_past(with_.node.kv, who, with_.node.time.unix_ms(), lsn);
+      if (!past) return past.error();
+      return std::make_shared<tenant_view>(std::move(*past));
+    };
+    auto taking = wish.archive_ms != 0 ? with_.view_archived(who, wish.archive_ms, stop) : run_blocking(with_.node.rt, std::move(take));
+    const auto taken = co_await std::move(taking);
+    if (!taken) co_return taken.error();
+    const auto& view = *taken;
     if (view->has_spread()) {
       // A restore does not depend on the groups of collections that it leaves out.
       const shard_pinner if_wanted = [this, &wish](const collection_record& of) -> result<std::shared_ptr<const shard_line>> {
@@ -41,7 +47,7 @@ backup_reply<saved_points> backup_restorer::find_saved(tenant_context who, const
       from.points += one.points;
       from.bytes += one.bytes;
     }
-    from.open = [past = std::make_shared<const tenant_view>(std::move(*view)), only = wish.collections](const archive_reader::bounds& bounds) -> result<std::unique_ptr<archive_reader>> {
+    from.open = [past = view, only = wish.collections](const archive_reader::bounds& bounds) -> result<std::unique_ptr<archive_reader>> {
       return std::unique_ptr<archive_reader>(std::make_unique<past_reader>(past, bounds.hash, only));
     };
     co_return from;

@@ -48,6 +48,7 @@ struct restore_wish {
   std::map<std::string, std::string> rename;
   std::string graph_as = {};  ///< the collection that gets a copy of the graph; "": none
   bool aliases = true;  ///< a key that is limited to some collections makes none
+  std::int64_t archive_ms = 0;  ///< not 0: the tenant as the archive has it at that time, instead of `lsn`
   bool operator==(const restore_wish&) const = default;
 };
 

@@ -31,10 +31,11 @@ void write_request(json_writer& w, const backup_wish& request) {
 }
 
 void write_request(json_writer& w, const restore_wish& request) {
-  const auto& [backup_id, lsn, suffix, overwrite, collections, rename, graph_as, aliases] = request;
+  const auto& [backup_id, lsn, suffix, overwrite, collections, rename, graph_as, aliases, archive_ms] = request;
   w.key("restore").begin_object().member("backup_id", backup_id).member("lsn", lsn).member("suffix", suffix);
   if (collections) w.member("collections", *collections);
   w.member("graph_as", graph_as);
+  if (archive_ms != 0) w.member("archive_ms", archive_ms);
   w.member("overwrite", overwrite).member("aliases", aliases).key("rename").begin_object();
   for (const auto& [from, to] : rename) w.member(from, to);
   w.end_object().end_object();
@@ -62,6 +63,7 @@ std::optional<restore_wish> read_restore_request(const json_value& json) {
   for (const auto member : rename.as_object()) request.rename.emplace(member.key, string_in(json_value(member.value)));
   request.graph_as = string_in(json["graph_as"]);
   request.aliases = flag_in(json["aliases"]);
+  if (!json["archive_ms"].missing() && !json["archive_ms"].get_int64(request.archive_ms)) return std::nullopt;
   return request;
 }
 }  // namespace

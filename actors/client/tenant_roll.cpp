@@ -143,4 +143,16 @@ tenant_roll::reply<tenant_roll::sums> tenant_roll::totals() {
   co_return *read;
 }
 
+tenant_roll::reply<std::optional<tenant_roll::line>> tenant_roll::first_with_data() {
+  constexpr std::size_t tenants_per_page = 256;
+  for (std::optional<tenant_id> after;;) {
+    auto lines = co_await page(after, tenants_per_page);
+    if (!lines) co_return lines.error();
+    if (lines->empty()) co_return std::nullopt;
+    for (auto& one : *lines)
+      if (one.account.now.has_data()) co_return std::move(one);
+    after = lines->back().tenant;
+  }
+}
+
 }  // namespace waggle

@@ -65,7 +65,9 @@ class tenant_roll {
   reply<std::map<std::string, std::uint32_t>> dimensions(tenant_id tenant);
   /// The next `most` by id, behind `after`.
   virtual reply<std::vector<line>> page(std::optional<tenant_id> after, std::size_t most);
-  /// The same, of those whose data this node has.
+  /// None: no tenant has a collection or a graph.
+  reply<std::optional<line>> first_with_data();
+  /// The same as `page`, of those whose data this node has.
   reply<std::vector<line>> page_here(std::optional<tenant_id> after, std::size_t most) { return page_of({}, after, most); }
   /// Up to ten seconds old: it takes a look at every tenant, and who watches the node asks again and again.
   reply<sums> totals();

@@ -23,7 +23,8 @@ bool is_worth_waiting_for(const job_handle& job) {
     case job_class::embedding:
     case job_class::offload:
     case job_class::onload:
-    case job_class::resharding: break;
+    case job_class::resharding:
+    case job_class::archive_restore: break;
   }
   return false;
 }

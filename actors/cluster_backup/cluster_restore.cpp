@@ -14,7 +14,7 @@
 
 namespace waggle {
 namespace {
-constexpr std::size_t lanes = 2, tenants_per_page = 256, records_per_entry = 256;
+constexpr std::size_t lanes = 2, records_per_entry = 256;
 constexpr std::string_view restored_space = "cluster_restored";  ///< node records by tenant: it has everything
 
 std::string progress_text(const std::string& backup, std::uint64_t control) {
@@ -105,17 +105,11 @@ cluster_keeper::reply<std::optional<cluster_keeper::progress>> cluster_keeper::u
 }
 
 cluster_keeper::reply<void> cluster_keeper::must_be_empty() {
-  std::optional<tenant_id> after;
-  do {
-    const auto page = co_await with_.roll.page(after, tenants_per_page);
-    if (!page) co_return page.error();
-    for (const auto& line : *page)
-      if (line.account.now.has_data())
-        co_return failure(ec::conflict, "This cluster is not empty: tenant " + to_string(line.tenant) + " has " + std::to_string(line.account.now.collections) +
-                                            " collections. Restore into a new cluster");
-    after = page->empty() ? std::nullopt : std::optional(page->back().tenant);
-  } while (after);
-  co_return result<void>();
+  const auto occupant = co_await with_.roll.first_with_data();
+  if (!occupant) co_return occupant.error();
+  if (!*occupant) co_return result<void>();
+  co_return failure(ec::conflict, "This cluster is not empty: tenant " + to_string((*occupant)->tenant) + " has " +
+                                      std::to_string((*occupant)->account.now.collections) + " collections. Restore into a new cluster");
 }
 
 cluster_keeper::reply<cluster_job> cluster_keeper::begin_restore(std::string backup) {

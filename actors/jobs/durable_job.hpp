@@ -20,6 +20,7 @@ enum class job_class : std::uint8_t {
   offload,
   onload,
   resharding,
+  archive_restore,
 };
 
 /// A slot holds one job at a time.

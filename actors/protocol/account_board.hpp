@@ -3,10 +3,12 @@
 // the store has it already; read by whoever admits or reports. Those of idle tenants are forgotten: the store has them. Any thread.
 #include <array>
 #include <atomic>
+#include <boost/unordered/unordered_flat_set.hpp>
 #include <memory>
 #include <mutex>
 #include <optional>
 #include <utility>
+#include <vector>
 
 #include "base/tenant_map.hpp"
 #include "storage/apply/annex.hpp"
@@ -25,6 +27,18 @@ class account_board {
     *kept.account = record;
     kept.bytes = record.now.bytes;
     kept.in_use = true;
+    if (notes_changes_) part.changed.insert(owner);
+  }
+  /// The owners of the entries that were applied since the last call. The first call begins to note them.
+  std::vector<tenant_id> take_changed() {
+    notes_changes_ = true;
+    std::vector<tenant_id> all;
+    for (auto& part : parts_) {
+      std::lock_guard guard(part.lock);
+      all.insert(all.end(), part.changed.begin(), part.changed.end());
+      part.changed.clear();
+    }
+    return all;
   }
   /// What was read from disk: anything the group has put is newer. Gives the one that holds.
   tenant_record put_if_absent(const tenant_id& owner, const tenant_record& record) {
@@ -94,6 +108,7 @@ class account_board {
   struct part {
     mutable std::mutex lock;
     tenant_map<entry> accounts;
+    boost::unordered_flat_set<tenant_id, std::hash<tenant_id>> changed;
     const entry* use(const tenant_id& owner) {
       const auto it = accounts.find(owner);
       if (it == accounts.end()) return nullptr;
@@ -104,6 +119,7 @@ class account_board {
   part& part_of(const tenant_id& owner) { return parts_[std::hash<tenant_id>{}(owner) % parts_.size()]; }
   std::array<part, 16> parts_;
   std::atomic<std::uint64_t> expiry_news_{0};
+  std::atomic<bool> notes_changes_{false};
 };
 
 }  // namespace waggle

@@ -15,6 +15,8 @@ namespace waggle {
 namespace {
 constexpr int tenant_deadline_ms = limits::ask_deadline_ms_max;
 
+failure not_restored() { return {ec::not_ready, "The tenant is not restored from the archive yet; retry"}; }
+
 class directory_state final : public tenant_directory_actor::base {
  public:
   directory_state(caf::actor_config& cfg, node_services& node, const group_set& groups, tenant_watch watch)
@@ -27,6 +29,7 @@ class directory_state final : public tenant_directory_actor::base {
         [this](const open_tenant& m) { return open(m.who.tenant()); },
         [this](const grant_tenant& m) -> result<tenant_context> {
           if (barred_.contains(m.owner)) return failure(ec::tenant_not_found);
+          if (watch_.is_archived(m.owner)) return not_restored();
           return context_mint::tenant(m.owner);
         },
         [this](const hibernate_tenant& m) { return tell(m.owner, hibernate{}); },
@@ -73,6 +76,7 @@ class directory_state final : public tenant_directory_actor::base {
   result<tenant_actor> open(const tenant_id& owner) {
     if (const auto it = tenants_.find(owner); it != tenants_.end()) return it->second;
     if (barred_.contains(owner)) return failure(ec::tenant_not_found);
+    if (watch_.is_archived(owner)) return not_restored();
     const bool sealed = groups_.door_of(owner) == group_set::door::sealed;  // first: when it opens, the home is final
     const auto& home = groups_.home_of(owner);
     if (closed_.contains(home.id) || home.status->elsewhere || sealed) return failure(ec::not_ready);

@@ -1,5 +1,6 @@
 #include "actors/tenancy/tenant_keeper.hpp"
 
+#include <limits>
 #include <utility>
 
 #include "actors/jobs/job_output.hpp"
@@ -25,14 +26,17 @@ result<void> unless_leaving(const tenant_standing& standing) {
 }
 
 /// What was removed, as it is signed. The audit log has its hash, the receipt.
-std::string certificate_of(const tenant_id& tenant, const tenant_standing& s, std::string_view node_id, bool shredded) {
+std::string certificate_of(const tenant_id& tenant, const tenant_standing& s, std::string_view node_id, bool shredded, bool backups_erased,
+                           std::optional<bool> archive_erased) {
   std::string text;
   json_writer w(text);
   w.begin_object().member("tenant_id", to_string(tenant)).member("deleted_at", format_rfc3339(s.since_ms))
       .member("generation", s.deletions).member("collections_deleted", s.erased.collections)
       .member("vectors_deleted", s.erased.vectors).member("bytes_freed", s.erased.bytes).member("node_id", node_id);
   if (shredded) w.member("erase_mode", "crypto_shred");
-  w.end_object();
+  if (archive_erased) w.member("archive", *archive_erased ? "erased" : "pending");
+  w.member("backups", backups_erased ? "erased" : "kept");
+  w.key("remains").begin_array().value("usage_totals").value("audit_records").value("cluster_backups").end_array().end_object();
   return text;
 }
 
@@ -224,7 +228,7 @@ tenant_keeper::reply<tenant_standing> tenant_keeper::carry_out(durable_job& job,
     if (const auto ended = co_await end_access_(tenant); !ended) co_return ended.error();
 
   std::shared_ptr<void> no_backups;  // a restore would bring back what goes now
-  bool done_with_backups = !end_backups_ || standing->delete_backups;
+  bool done_with_backups = standing->delete_backups;
   if (end_backups_) {
     const backup_count record = std::bind_front(&tenant_keeper::record_erased_backups, this, tenant, before);
     auto ended = co_await end_backups_(who, standing->delete_backups, record);
@@ -249,7 +253,7 @@ tenant_keeper::reply<tenant_standing> tenant_keeper::carry_out(durable_job& job,
   auto erased = co_await enter_erasure(tenant, held.last_collection);
   if (!erased && erased.error().code == ec::tenant_unavailable) {
     if (const auto gone = co_await drop_unusable(who); !gone) co_return gone.error();
-    done_with_backups = !end_backups_;  // its account could not say so
+    done_with_backups = done_with_backups && !end_backups_;  // its account could not say so
     erased = co_await enter_erasure(tenant, held.last_collection);
   }
   if (!erased) co_return erased.error();
@@ -258,26 +262,31 @@ tenant_keeper::reply<tenant_standing> tenant_keeper::carry_out(durable_job& job,
   auto removed = co_await remove_from_disk(who, erased->index);
   // Somebody still reads it, as a backup of the whole cluster does.
   while (!removed && removed.error().code == ec::not_ready && !job.stopped()) removed = co_await remove_from_disk(who, erased->index);
+  if (removed && done_with_backups) removed = co_await remove_exports(tenant, std::numeric_limits<std::int64_t>::max());
   if (removed && with_.node.peers) removed = co_await note_cleaned(tenant, standing->deletions + 1);
   if (!removed) co_return removed.error();
   // Their keys are gone, so a bucket that is down holds up nothing: the objects are deleted later.
   if (delete_objects_) static_cast<void>(co_await delete_objects_(tenant));
+  std::optional<bool> archive_erased;
+  if (erase_archived_) archive_erased = co_await erase_archived_(tenant, before);
   // Until it is `deleted` the door keeps everybody out.
   admit_tenant admit{tenant};
   if (const auto admitted = co_await tell_directory(std::move(admit)); !admitted) co_return admitted.error();
   no_backups.reset();
-  co_return co_await finish_erasure(tenant, before, done_with_backups);
+  co_return co_await finish_erasure(tenant, before, done_with_backups, archive_erased);
 }
 
-tenant_keeper::reply<tenant_standing> tenant_keeper::finish_erasure(tenant_id tenant, std::uint64_t before, bool done_with_backups) {
-  auto finish = [this, tenant, before, done_with_backups, now = with_.node.time.unix_ms()](tenant_standing& s) -> result<void> {
+tenant_keeper::reply<tenant_standing> tenant_keeper::finish_erasure(tenant_id tenant, std::uint64_t before, bool done_with_backups,
+                                                                    std::optional<bool> archive_erased) {
+  auto finish = [this, tenant, before, done_with_backups, archive_erased, now = with_.node.time.unix_ms()](tenant_standing& s) -> result<void> {
     if (auto going = unless_over(s, before); !going) return going;
-    if (std::exchange(s.delete_backups, false) && !done_with_backups) return failure(ec::conflict);  // that was not known when it began
+    const bool with_backups = std::exchange(s.delete_backups, false);
+    if (with_backups && !done_with_backups) return failure(ec::conflict);  // that was not known when it began
     s.state = tenant_state::deleted;
     s.since_ms = now;
     s.delete_at_ms = 0;
     ++s.deletions;
-    s.certificate = certificate_of(tenant, s, with_.node_id, shreds());
+    s.certificate = certificate_of(tenant, s, with_.node_id, shreds(), with_backups, archive_erased);
     s.receipt = "sha256:" + sha256_hex(s.certificate);
     return {};
   };

@@ -45,6 +45,7 @@ class tenant_keeper {
     std::string node_id;
     job_supervisor& jobs;
     const tenant_grants& grants;
+    std::filesystem::path exports;  ///< of all tenants on this node
   };
   explicit tenant_keeper(parts with) : with_(std::move(with)) {}
 
@@ -99,6 +100,9 @@ class tenant_keeper {
   void drop_shards_by(std::function<reply<void>(tenant_context)> how) { drop_shards_ = std::move(how); }
   /// Deletes an erased tenant's objects from the offload bucket. Before `start`.
   void delete_objects_by(std::function<reply<void>(tenant_id)> how) { delete_objects_ = std::move(how); }
+  /// Makes a generation of a tenant unreadable in the archive, and says whether that is done. Before `start`.
+  using archive_erasure = std::function<boost::asio::awaitable<bool>(tenant_id, std::uint64_t generation)>;
+  void erase_archived_by(archive_erasure how) { erase_archived_ = std::move(how); }
   /// Reads the standings. Blocking: before anybody is let in.
   result<void> open();
   /// Goes on with what was interrupted, and begins what is due.
@@ -119,10 +123,12 @@ class tenant_keeper {
   reply<void> record_erased_backups(tenant_id tenant, std::uint64_t before, std::size_t count);
   reply<void> erase_annexes(tenant_context who, std::uint64_t in_groups);
   reply<write_outcome> enter_erasure(tenant_id tenant, collection_id last);
-  reply<tenant_standing> finish_erasure(tenant_id tenant, std::uint64_t before, bool done_with_backups);
+  reply<tenant_standing> finish_erasure(tenant_id tenant, std::uint64_t before, bool done_with_backups, std::optional<bool> archive_erased);
   reply<void> drop_unusable(tenant_context who);
   /// What the tenant had up to that entry of its group leaves the log and the store; its directory, too, while it `is_barred`.
   reply<void> remove_from_disk(tenant_context who, log_index erased_at, bool is_barred = true);
+  /// This node's exports of the tenant that were begun before that moment.
+  reply<void> remove_exports(tenant_id tenant, std::int64_t unix_ms);
   /// When nobody reads the store as it was before `position` any more.
   boost::asio::awaitable<void> purge_again(tenant_id tenant, std::uint64_t position);
   void resume_purges();
@@ -140,6 +146,7 @@ class tenant_keeper {
   std::function<reply<void>(tenant_id)> end_access_;  ///< none where it gives none
   std::function<reply<void>(tenant_context)> drop_shards_;  ///< none on a node that is alone
   std::function<reply<void>(tenant_id)> delete_objects_;
+  archive_erasure erase_archived_;  ///< none without an archive
   backup_end end_backups_;  ///< none where there are no backups
   const job_body erasure_ = [this](durable_job& job) { return run_erasure(job); };
   const task_group tasks_{with_.node.rt, "tenant_cleanup"};

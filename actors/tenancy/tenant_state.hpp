@@ -11,6 +11,8 @@ namespace waggle {
 struct tenant_watch {
   std::function<void(double seconds)> woke = [](double) {};  ///< one that was not in memory serves, so long after its first request
   std::function<void()> failed = [] {};                      ///< one ended by a fault; the next request starts it again
+  /// Its data is still in the archive: it gets no actor, and no background work.
+  std::function<bool(const tenant_id&)> is_archived = [](const tenant_id&) { return false; };
 };
 
 tenant_directory_actor spawn_tenant_directory(node_services& node, const group_set& groups, tenant_watch watch);

@@ -154,6 +154,20 @@ boost::asio::awaitable<void> tenant_keeper::purge_again(tenant_id tenant, std::u
   }
 }
 
+tenant_keeper::reply<void> tenant_keeper::remove_exports(tenant_id tenant, std::int64_t unix_ms) {
+  auto work = [directory = with_.exports / to_string(tenant), unix_ms]() -> result<void> {
+    std::error_code gone;
+    for (const auto& one : std::filesystem::directory_iterator(directory, gone)) {
+      const auto written = std::chrono::file_clock::to_sys(one.last_write_time(gone));
+      if (std::chrono::floor<std::chrono::milliseconds>(written).time_since_epoch().count() > unix_ms) continue;
+      if (auto removed = remove_directory(one.path()); !removed) return removed;
+    }
+    std::filesystem::remove(directory, gone);
+    return {};
+  };
+  co_return co_await run_in(with_.node.rt, work_class::maintenance, tenant_id{}, std::move(work));
+}
+
 void tenant_keeper::resume_purges() {
   for (const auto& note : contents_of(with_.node.data_dir / "_node" / unpurged))
     if (tenant_id tenant; note.has_extension() && parse_uuid(note.stem().string(), tenant.bytes))
@@ -215,6 +229,8 @@ tenant_keeper::reply<void> tenant_keeper::clean_up_after(tenant_id tenant, stand
   }
   if (sweep_backups_)
     if (const auto swept = co_await sweep_backups_(tenant, erased.standing.since_ms); !swept) co_return swept;
+  if (erased.standing.certificate.find(R"("backups":"erased")") != std::string::npos)
+    if (const auto removed = co_await remove_exports(tenant, erased.standing.since_ms); !removed) co_return removed;
   // No more of the log than has to go: a member that lacks any of it needs a copy of the state. In group 0 the standing follows the erasure.
   const log_index erased_at(home.id == group_id{} ? erased.version - 1 : home.status->applied.load());
   if (const auto removed = co_await remove_from_disk(*who, erased_at, false); !removed) co_return removed;

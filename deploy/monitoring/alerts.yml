@@ -278,6 +278,30 @@ groups:
 
   - name: waggle-backups-and-audit
     rules:
+      - alert: WaggleArchiveBehind
+        expr: waggle_archive_age_seconds > 300
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: Node {{ $labels.instance }} has changes that are not in the archive
+          runbook: docs/operations/runbooks.md#the-archive-is-behind
+
+      - alert: WaggleTenantsNotRestored
+        expr: max by (cluster) (waggle_archive_pending_tenants) > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: Tenants of {{ $labels.cluster }} are not restored from the archive
+          runbook: docs/operations/runbooks.md#the-archive-is-behind
+
+      - alert: WaggleNoArchive
+        expr: min by (cluster) (waggle_archive_enabled) == 0
+        for: 1h
+        labels: {severity: info}
+        annotations:
+          summary: A node of {{ $labels.cluster }} has no archive
+          runbook: docs/operations/runbooks.md#the-archive-is-behind
+
       - alert: WaggleClusterBackupFailed
         expr: max by (cluster) (waggle_cluster_backup_failed + waggle_cluster_backup_tenants_missing) > 0
         for: 5m

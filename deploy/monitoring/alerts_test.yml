@@ -996,6 +996,78 @@ tests:
         eval_time: 15m
         exp_alerts: []
 
+  - name: WaggleArchiveBehind fires - nothing is uploaded
+    interval: 1m
+    input_series:
+      - series: waggle_archive_age_seconds{cluster="c", instance="n1"}
+        values: 0+60x20
+    alert_rule_test:
+      - alertname: WaggleArchiveBehind
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: c, instance: n1}
+            exp_annotations:
+              summary: Node n1 has changes that are not in the archive
+              runbook: docs/operations/runbooks.md#the-archive-is-behind
+
+  - name: WaggleArchiveBehind is silent - uploads keep up
+    interval: 1m
+    input_series:
+      - series: waggle_archive_age_seconds{cluster="c", instance="n1"}
+        values: 5x20
+    alert_rule_test:
+      - alertname: WaggleArchiveBehind
+        eval_time: 15m
+        exp_alerts: []
+
+  - name: WaggleTenantsNotRestored fires - one tenant stays pending
+    interval: 1m
+    input_series:
+      - series: waggle_archive_pending_tenants{cluster="c", instance="n1"}
+        values: 1x80
+    alert_rule_test:
+      - alertname: WaggleTenantsNotRestored
+        eval_time: 70m
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c}
+            exp_annotations:
+              summary: Tenants of c are not restored from the archive
+              runbook: docs/operations/runbooks.md#the-archive-is-behind
+
+  - name: WaggleTenantsNotRestored is silent - the restore ends
+    interval: 1m
+    input_series:
+      - series: waggle_archive_pending_tenants{cluster="c", instance="n1"}
+        values: 9x20 0x60
+    alert_rule_test:
+      - alertname: WaggleTenantsNotRestored
+        eval_time: 70m
+        exp_alerts: []
+
+  - name: WaggleNoArchive fires - none is configured
+    interval: 1m
+    input_series:
+      - series: waggle_archive_enabled{cluster="c", instance="n1"}
+        values: 0x80
+    alert_rule_test:
+      - alertname: WaggleNoArchive
+        eval_time: 70m
+        exp_alerts:
+          - exp_labels: {severity: info, cluster: c}
+            exp_annotations:
+              summary: A node of c has no archive
+              runbook: docs/operations/runbooks.md#the-archive-is-behind
+
+  - name: WaggleNoArchive is silent - one is configured
+    interval: 1m
+    input_series:
+      - series: waggle_archive_enabled{cluster="c", instance="n1"}
+        values: 1x80
+    alert_rule_test:
+      - alertname: WaggleNoArchive
+        eval_time: 70m
+        exp_alerts: []
+
   - name: WaggleOffloadingFails fires - uploads keep failing
     interval: 1m
     input_series:

@@ -288,6 +288,8 @@ answer restore_backup(tenant_backup_context& c) {
   const auto user = d.optional_text({"user_id"});
   restore_wish wish;
   const auto past = read_restore_point(d);
+  const bool from_archive = d.boolean({"from_archive"}, false);
+  if (from_archive && (!past || past->at_ms <= 0)) d.refuse("from_archive", "needs `at`");
   if (!past) wish.backup_id = d.text({"backup_id"});
   wish.suffix = d.optional_text({"target_suffix"}).value_or("");
   wish.aliases = !c.scope.is_limited();
@@ -309,7 +311,10 @@ answer restore_backup(tenant_backup_context& c) {
   if (d.failed()) co_return d.fault();
   if (auto own = check_user(c, user); !own) co_return own.error();
   auto names = wish.collections;
-  if (past) {
+  if (from_archive) {
+    if (!c.who->may.operator_scope && !c.who->on_behalf) co_return failure(ec::forbidden, "Only an operator can restore from the archive");
+    wish.archive_ms = past->at_ms.value_or(0);
+  } else if (past) {
     if (const auto found = co_await find_in_past(c, *past, wish); !found) co_return told(found.error(), ec::backup_restore_error);
     names = wish.collections;
   } else {

@@ -38,8 +38,9 @@ std::chrono::milliseconds pause_before(int attempt) {
 
 /// S3 reports some transient failures with status 400 or 409.
 bool worth_repeating(int status, std::string_view code) {
-  constexpr std::string_view transient[] = {"RequestTimeout", "IncompleteBody", "BadDigest", "OperationAborted", "SlowDown", "Throttling"};
-  return status >= 500 || status == 429 || status == 408 || std::ranges::count(transient, code) > 0;
+  constexpr std::string_view transient[] = {"RequestTimeout", "IncompleteBody", "BadDigest", "OperationAborted", "SlowDown", "Throttling",
+                                           "ExpiredToken", "ConditionalRequestConflict"};
+  return status >= 500 || status == 307 || status == 429 || status == 408 || std::ranges::count(transient, code) > 0;
 }
 
 bool is_ip_literal(const std::string& host) {
@@ -49,19 +50,28 @@ bool is_ip_literal(const std::string& host) {
 }
 }  // namespace
 
+struct bucket::purpose {
+  std::string_view section, name, metrics, component;
+};
+
+const bucket::purpose& bucket::purpose_of(const bucket_settings& config) {
+  static constexpr purpose all[] = {{"backup.s3", "backups", "waggle_bucket", "backups"},
+                                    {"offload.s3", "offloaded tenants", "waggle_offload_bucket", "offload"},
+                                    {"archive.s3", "the archive", "waggle_archive_bucket", "archive"}};
+  return *std::ranges::find(all, config.section, &purpose::section);
+}
+
 bucket::bucket(runtime& rt, const bucket_settings& config, const clock& time, metric_registry& metrics)
     : config_(config),
+      purpose_(purpose_of(config)),
       rt_(rt),
       time_(time),
-      requests_(is_for_backups()
-                    ? metrics.family(metric_kind::counter, "waggle_bucket_requests_total", "Requests to the S3 bucket for backups, by outcome", {"method", "outcome"})
-                    : metrics.family(metric_kind::counter, "waggle_offload_bucket_requests_total", "Requests to the S3 bucket for offloaded tenants, by outcome", {"method", "outcome"})),
-      sent_(is_for_backups() ? metrics.counter("waggle_bucket_sent_bytes_total", "Bytes uploaded to the S3 bucket for backups")
-                             : metrics.counter("waggle_offload_bucket_sent_bytes_total", "Bytes uploaded to the S3 bucket for offloaded tenants")) {}
+      requests_(metrics.family(metric_kind::counter, std::string(purpose_.metrics) + "_requests_total",
+                               "Requests to the S3 bucket for " + std::string(purpose_.name) + ", by outcome", {"method", "outcome"})),
+      sent_(metrics.counter(std::string(purpose_.metrics) + "_sent_bytes_total", "Bytes uploaded to the S3 bucket for " + std::string(purpose_.name))) {}
 
 failure bucket::no_answer(std::string why) const {
-  const std::string purpose = is_for_backups() ? "backups" : "offloaded tenants";
-  failure out(ec::not_ready, "The S3 bucket for " + purpose + " is unreachable or returned an error; see the node's log and check " + config_.section);
+  failure out(ec::not_ready, "The S3 bucket for " + std::string(purpose_.name) + " is unreachable or returned an error; see the node's log and check " + config_.section);
   out.log_text = std::move(why);
   return out;
 }
@@ -130,9 +140,9 @@ bucket::reply<http_client_reply> bucket::ask(question what) {
     if (answer->status / 100 == 2 && !failed_late) co_return std::move(*answer);
     const auto xml = xml_of(answer->body);
     const std::string code = xml.document_element().child_value("Code");
-    if ((answer->status == 404 && code != "NoSuchBucket") || answer->status == 416) co_return std::move(*answer);
+    if ((answer->status == 404 && code != "NoSuchBucket") || answer->status == 412 || answer->status == 416) co_return std::move(*answer);
     why = "status " + std::to_string(answer->status) + " " + code + ": " + xml.document_element().child_value("Message");
-    if (what.cleanup && (answer->status == 403 || answer->status == 501)) {
+    if (what.cleanup && (answer->status == 403 || answer->status == 501 || (answer->status == 400 && !worth_repeating(400, code)))) {
       if (!warned_of_cleanup_.exchange(true))
         log_event(log_level::warn, "backups", "interrupted uploads cannot be cleaned up",
                   {{"why", why}, {"remedy", "grant s3:ListBucketMultipartUploads and s3:AbortMultipartUpload, or add a lifecycle rule"}});
@@ -146,11 +156,66 @@ bucket::reply<http_client_reply> bucket::ask(question what) {
 bucket::reply<void> bucket::put_small(std::string key, std::string content) {
   const auto bytes = content.size();
   question what{"PUT", std::move(key)};
-  what.content = make_part(std::move(content));
+  constexpr std::size_t quick_bytes = 64u << 10;
+  what.urgent = bytes <= quick_bytes;
+  auto hash = [&content] { return make_part(std::move(content)); };
+  result<part> hashed = what.urgent ? hash() : part();
+  if (!what.urgent) hashed = co_await run_in(rt_, work_class::bulk, tenant_id(), hash);
+  if (!hashed) co_return hashed.error();
+  what.content = std::move(*hashed);
   const auto done = co_await ask(std::move(what));
   if (!done) co_return done.error();
   if (done->status / 100 != 2) co_return no_answer("there is no such bucket");
   sent_.add(bytes);
+  co_return result<void>();
+}
+
+bucket::reply<bool> bucket::create(std::string key, std::string content) {
+  question what{"PUT", std::move(key), {}, {{"If-None-Match", "*"}}};
+  what.content = make_part(std::move(content));
+  what.urgent = true;
+  const auto done = co_await ask(std::move(what));
+  if (!done) co_return done.error();
+  if (done->status == 404) co_return no_answer("there is no such bucket");
+  co_return done->status != 412;
+}
+
+bucket::reply<object_store::listing> bucket::list(std::string prefix, std::string after) {
+  question what{"GET", "", {{"list-type", "2"}, {"prefix", std::move(prefix)}}};
+  if (!after.empty()) what.query.emplace_back("start-after", std::move(after));
+  const auto answer = co_await ask(std::move(what));
+  if (!answer) co_return answer.error();
+  const auto xml = xml_of(answer->body);
+  const auto page = xml.child("ListBucketResult");
+  if (!page) co_return no_answer("the list of objects is unreadable: status " + std::to_string(answer->status));
+  listing found{{}, page.child("IsTruncated").text().as_bool()};
+  for (const auto one : page.children("Contents")) found.objects.push_back({one.child_value("Key"), one.child("Size").text().as_ullong()});
+  co_return found;
+}
+
+bucket::reply<void> bucket::remove_small(std::string key) {
+  question what{"DELETE", std::move(key)};
+  const auto done = co_await ask(std::move(what));
+  if (!done) co_return done.error();
+  co_return result<void>();
+}
+
+bucket::reply<void> bucket::destroy(std::string key) {
+  question plain{"DELETE", key};
+  const auto deleted = co_await ask(std::move(plain));
+  if (!deleted) co_return deleted.error();
+  if (find_header(deleted->headers, "x-amz-delete-marker") != "true") co_return result<void>();
+  question versions{"GET", "", {{"versions", ""}, {"prefix", key}}};
+  const auto answer = co_await ask(std::move(versions));
+  if (!answer) co_return answer.error();
+  const auto xml = xml_of(answer->body);
+  const auto page = xml.child("ListVersionsResult");
+  if (!page) co_return no_answer("the list of versions is unreadable: status " + std::to_string(answer->status));
+  for (const auto one : page.children()) {
+    if (one.child_value("Key") != key) continue;
+    question what{"DELETE", key, {{"versionId", one.child_value("VersionId")}}};
+    if (const auto done = co_await ask(std::move(what)); !done) co_return done.error();
+  }
   co_return result<void>();
 }
 
@@ -212,7 +277,7 @@ bucket::reply<std::optional<std::string>> bucket::get(std::string key, std::uint
 
 bucket::reply<std::optional<std::string>> bucket::get_range(std::string key, std::uint64_t offset, std::size_t length) {
   question what{"GET", std::move(key)};
-  what.urgent = !is_for_backups();
+  what.urgent = config_.section != "backup.s3";
   what.headers = {{"Range", "bytes=" + std::to_string(offset) + "-" + std::to_string(offset + length - 1)}};
   what.answer_bytes_max = length;
   auto found = co_await ask(std::move(what));
@@ -253,7 +318,7 @@ bucket::reply<void> bucket::remove(std::string key) {
   const auto done = co_await ask(std::move(what));
   if (!done) co_return done.error();
   if (find_header(done->headers, "x-amz-delete-marker") == "true")
-    log_event(log_level::warn, is_for_backups() ? "backups" : "offload", is_for_backups() ? "the bucket is versioned and keeps a deleted backup" : "the bucket is versioned and keeps a deleted object",
+    log_event(log_level::warn, purpose_.component, config_.section == "backup.s3" ? "the bucket is versioned and keeps a deleted backup" : "the bucket is versioned and keeps a deleted object",
               {{"object", key}, {"remedy", "expire noncurrent versions with a lifecycle rule"}});
   co_return result<void>();
 }

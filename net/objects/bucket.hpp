@@ -23,6 +23,10 @@ class bucket final : public object_store {
   reply<std::optional<std::string>> get(std::string key, std::uint64_t offset) override;
   reply<std::optional<std::string>> get_range(std::string key, std::uint64_t offset, std::size_t length) override;
   reply<void> remove(std::string key) override;
+  reply<bool> create(std::string key, std::string content) override;
+  reply<void> remove_small(std::string key) override;
+  reply<void> destroy(std::string key) override;
+  reply<listing> list(std::string prefix, std::string after) override;
   std::string prefix() const override { return config_.prefix.empty() ? "" : config_.prefix + "/"; }
 
  private:
@@ -40,12 +44,13 @@ class bucket final : public object_store {
     std::vector<http_header> headers = {};
     part content = {};
     std::size_t answer_bytes_max = 0;  ///< beside what any answer may have
-    bool cleanup = false;              ///< backups work without it, so statuses 403 and 501 are no errors
+    bool cleanup = false;              ///< backups work without it, so statuses 400, 403 and 501 are no errors
     bool urgent = false;               ///< a request waits for it
   };
-  bool is_for_backups() const { return config_.section == "backup.s3"; }
+  struct purpose;
+  static const purpose& purpose_of(const bucket_settings& config);
   failure no_answer(std::string why) const;
-  /// Of status 2xx, 404 or 416.
+  /// Of status 2xx, 404, 412 or 416.
   reply<http_client_reply> ask(question what);
   result<http_client_request> compose(const question& what, const s3_credentials& credentials) const;
   reply<void> put_parts(const std::string& key, const std::string& upload, std::uint64_t bytes, const source& from, const std::atomic<bool>& stop);
@@ -53,6 +58,7 @@ class bucket final : public object_store {
   reply<void> give_up_all(std::string key);
 
   const bucket_settings& config_;
+  const purpose& purpose_;
   runtime& rt_;
   std::atomic<bool> warned_of_cleanup_{false};
   const clock& time_;

@@ -13,7 +13,7 @@ rest_lib = static_library('waggle_rest',
     'audit_trail.cpp', 'credential_recheck.cpp', 'encoded_request.cpp', 'handler.cpp', 'node_lines.cpp', 'open_stream.cpp', 'openapi.cpp', 'operation_call.cpp', 'pipeline.cpp',
     'graph_reads.cpp', 'pipeline_records.cpp', 'pipeline_rights.cpp', 'request_budget.cpp', 'request_scope.cpp', 'response_compression.cpp', 'route_caller.cpp', 'route_place.cpp', 'route_schemas.cpp',
     'route_shapes.cpp', 'route_table.cpp', 'routes.cpp', 'schema_notation.cpp', 'server.cpp', 'qdrant_prefix.cpp', 'vectorizer_prefix.cpp', 'write_intent.cpp',
-    'operator_action.cpp']),
+    'archive_waits.cpp', 'operator_action.cpp']),
   custom_target(kwargs: async_unit, output: 'data.unity.cpp', input: [
     'collection_calls.cpp', 'collections.cpp', 'data_request.cpp', 'deleted_collection_routes.cpp',
     'embedded_text.cpp', 'fork_route.cpp', 'shapes.cpp', 'step_rights.cpp', 'vector_pages.cpp', 'vectors.cpp']),

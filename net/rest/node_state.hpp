@@ -12,6 +12,7 @@
 #include "base/clock.hpp"
 
 namespace waggle {
+class archive_access;
 class membership;
 }
 
@@ -45,6 +46,10 @@ class node_state {
   /// "" unless the OAuth issuer's keys cannot be fetched.
   std::function<std::string()> oauth_fault = [] { return std::string(); };
 
+  /// "" unless the archive is behind or belongs to another cluster, or a tenant could not be restored from it.
+  std::function<std::string()> archive_fault = [] { return std::string(); };
+
+  archive_access* archive = nullptr;
   const membership* members = nullptr;  ///< none on a single node
 
   /// Resident memory of the process, from the kernel; 0 when it doesn't say.

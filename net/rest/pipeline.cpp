@@ -19,6 +19,7 @@
 #include "net/http/target.hpp"
 #include "net/identity/acting_for.hpp"
 #include "net/peers/request_forwarder.hpp"
+#include "net/rest/archive_waits.hpp"
 #include "net/rest/graph_reads.hpp"
 #include "net/rest/qdrant_prefix.hpp"
 #include "net/rest/response_compression.hpp"
@@ -292,16 +293,6 @@ boost::asio::awaitable<tenant_limits> pipeline::limits_of(const tenant_id& tenan
   co_return co_await tenants_.limits.find(tenant, trace_parent(request));
 }
 
-void pipeline::note_quotas(const tenant_id& tenant, const quota_decisions& decided, limits_origin limits) const {
-  tenants_.metrics.quotas(tenant, decided, limits);
-  if (!log_enabled(log_level::debug)) return;
-  for (std::size_t type = 0; type < quota_types; ++type)
-    if (const auto allowed = decided.allowed[type], refused = decided.refused[type]; allowed + refused > 0)
-      log_event(log_level::debug, "quota", "Quota check for tenant",
-                {{"tenant", to_string(tenant)}, {"quota_type", name_of(static_cast<quota_type>(type))},
-                 {"allowed", allowed}, {"refused", refused}, {"limits", name_of(limits)}});
-}
-
 boost::asio::awaitable<result<http_response>> pipeline::answer_as(principal_ptr who, http_request& request, encoded_request* encoded,
                                                                   route_match& match, request_outcome& outcome) {
   if (config_.qdrant.enabled)
@@ -346,6 +337,8 @@ boost::asio::awaitable<result<http_response>> pipeline::answer_as(principal_ptr 
     if (outcome.was_in_doubt) co_return failure(ec::not_ready);
   }
   if (audit_ && audit_->must_refuse(*match.found)) co_return failure(ec::audit_unavailable);
+  if (node_.archive && node_.archive->holds_tenants())
+    if (const auto restored = co_await await_restore(*node_.archive, match, *who, request); !restored) co_return restored.error();
   bool tenant_is_absent = false;
   if (ops::is_backend_for_tenant(*who, request_config_)) {
     const auto exists = co_await door_.tenant_exists(*who->tenant, {});
@@ -461,6 +454,7 @@ boost::asio::awaitable<result<http_response>> pipeline::run(const route& to, han
   if (const auto read = scope.read_allow_partial(); !read) co_return read.error();
   auto handling = server ? server->serve(context) : to.handler ? to.handler(context) : answer_not_implemented();
   auto answer = co_await std::move(handling);
+  if (answer && !scope.only_reads() && node_.archive && is_decision(to)) co_await await_decision(*node_.archive, *answer);
   // Encoding the hits has read their segments too.
   if (scope.only_reads() && scope.segments().met_damage()) answer = segment_reads::refusal();
   if (!answer && scope.only_reads() && node_.members) answer = until_store_is_rebuilt(answer.error());

@@ -177,4 +177,14 @@ void pipeline::count(const route_match& match, const http_request& request, int 
                {"client", request.client_address}});
 }
 
+void pipeline::note_quotas(const tenant_id& tenant, const quota_decisions& decided, limits_origin limits) const {
+  tenants_.metrics.quotas(tenant, decided, limits);
+  if (!log_enabled(log_level::debug)) return;
+  for (std::size_t type = 0; type < quota_types; ++type)
+    if (const auto allowed = decided.allowed[type], refused = decided.refused[type]; allowed + refused > 0)
+      log_event(log_level::debug, "quota", "Quota check for tenant",
+                {{"tenant", to_string(tenant)}, {"quota_type", name_of(static_cast<quota_type>(type))},
+                 {"allowed", allowed}, {"refused", refused}, {"limits", name_of(limits)}});
+}
+
 }  // namespace waggle::rest

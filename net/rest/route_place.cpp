@@ -31,6 +31,7 @@ bool is_for_any_node(const route& to, const node_state& node) {
   if (to.permission == 'P' || to.path == "/graphiql" || to.function == "cluster.role" || to.function == "replication.status") return true;
   // Each node has keys, settings and a store of its own.
   if (to.function.starts_with("encryption.") || to.function.starts_with("store.")) return true;
+  if (to.function == "archive.status") return true;  // each node uploads the tenants that it leads
   if (to.function.starts_with("upgrade.")) return true;  // the leader may be of a release without these routes
   // An operator needs to see these above all when nobody leads.
   const bool shows_nodes = to.function == "cluster.nodes" || to.function == "cluster.leader" || to.function == "cluster.shards" ||

@@ -3,6 +3,7 @@
 #include <map>
 #include <string>
 
+#include "net/rest/archive_schemas.hpp"
 #include "net/rest/deleted_collection_schemas.hpp"
 #include "net/rest/document_schemas.hpp"
 #include "net/rest/graph_schemas.hpp"
@@ -295,7 +296,7 @@ constexpr route_schema schemas[] = {
     {"GET /hub/backups/{id}/download", "text", "", "user_id?: string"},
     {"POST /hub/backups/{id}/verify", "{success: boolean, verified: boolean, checksum: string, computed: string, collections: [{name: string, ok: boolean, vectors: integer, merkle_root?: string}]}", "", "user_id?: string"},
     {"POST /hub/backups/restore", "{success: boolean, message: string, restore_result: RestoreResult}",
-     "{user_id?: string, backup_id?: string, at?: string, lsn?: integer, target_suffix?: string, graph_as?: string, overwrite?: boolean, collections?: [string] | null, rename?: {*: string}}", "", "OneJob"},
+     "{user_id?: string, backup_id?: string, at?: string, from_archive?: boolean, lsn?: integer, target_suffix?: string, graph_as?: string, overwrite?: boolean, collections?: [string] | null, rename?: {*: string}}", "", "OneJob"},
     {"GET /hub/restore-points", "{success: boolean, message: string, earliest: RestorePoint | null, latest: RestorePoint | null, marks: [RestorePoint], window_hours: integer, bytes: integer}", "", "user_id?: string"},
     {"POST /hub/backups/upload", "{success: boolean, message: string, backup?: Backup, received?: integer}", "any",
      "user_id?: string, name?: string, checksum?: string, upload?: string, offset?: integer, size?: integer", "OneJob"},
@@ -479,7 +480,6 @@ constexpr route_schema schemas[] = {
 #undef WAGGLE_SEARCHING
 #undef WAGGLE_VECTORIZER_MATCHING
 #undef WAGGLE_CHANGING
-
 }  // namespace
 
 std::span<const named_schema> named_schemas() {
@@ -490,7 +490,7 @@ std::span<const named_schema> named_schemas() {
 const route_schema& schema_of(const route& r) {
   static const auto by_route = [] {
     std::map<std::string, const route_schema*> all;
-    static const auto listed = with_graph_routes(with_usage_routes(with_deleted_collection_routes(with_document_routes(schemas))));
+    static const auto listed = with_archive_routes(with_graph_routes(with_usage_routes(with_deleted_collection_routes(with_document_routes(schemas)))));
     for (const auto& s : listed) all.emplace(s.route, &s);
     return all;
   }();

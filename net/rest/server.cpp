@@ -25,6 +25,7 @@ answer health(server_context& c) {
   auto fault = c.node.store_fault();
   if (fault.empty() && c.node.bucket_failing())
     fault = "Backups cannot be copied to or deleted from the S3 bucket; see the log and check backup.s3";
+  if (fault.empty()) fault = c.node.archive_fault();
   if (fault.empty()) fault = c.node.hub_fault();
   if (fault.empty()) fault = c.node.usage_fault();
   if (fault.empty()) fault = c.node.oauth_fault();

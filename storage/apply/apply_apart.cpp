@@ -70,6 +70,7 @@ result<void> state_machine::write_apart(transaction& tx, const std::vector<tenan
   auto parts = tx.overlay.by_database();
   std::vector<tenant_id> lost;
   for (auto& [owner, part] : parts.own) {
+    journal_.record(tx.overlay, part, group_, last);
     part.put(meta, tenant_keyspace::of_verified_owner(owner).applied_record(), tenant_keyspace::be64(last.value));
     // A database without an account continues from the mirror, as after an erasure. So the mirror must not get ahead of it.
     const bool first_account = tx.tenant_places[owner].lacks_account && std::ranges::count(done.accounts, owner, &account_change::owner) != 0;
@@ -78,6 +79,7 @@ result<void> state_machine::write_apart(transaction& tx, const std::vector<tenan
     if (!written) lost.push_back(owner);
   }
   forget_lost(lost, owners, done);
+  journal_.record(tx.overlay, parts.shared, group_, last);
   tx.totals = totals_;
   for (const auto& [owner, account] : done.accounts) {
     const auto& counted = tx.tenant_places[owner].counted;

@@ -20,6 +20,7 @@ result<write_outcome> state_machine::take_step(transaction& tx, log_index index,
   // Another group may write them from now on, or has.
   accounts_.clear();
   collections_.clear();
+  journal_.forget_all();
   // Whenever it leaves or comes no other group writes the account: it is the same on every replica.
   const bool was_here = before ? before->now == stage::here : next->now != stage::gone && next->now != stage::expected;
   const bool leaves = was_here && next->now != stage::here, comes = !was_here && next->now == stage::here;

@@ -17,9 +17,10 @@ char kind_of(std::string_view key) {
 }
 /// Which files a shard has.
 bool is_own_business(kv_family family, std::string_view key) { return family == kv_family::points && kind_of(key) == 'M'; }
-/// What is gone from files, and graphs that are in none yet: each node forgets them when it has built new ones.
+/// What is gone from files, and graphs that are in none yet: each node forgets them when it has built new ones. The archive's journal
+/// has a record for each batch of apply, and replicas cut their batches differently.
 bool is_forgotten_in_time(kv_family family, std::string_view key) {
-  return family == kv_family::points && (kind_of(key) == 'T' || kind_of(key) == 'G');
+  return family == kv_family::points && (kind_of(key) == 'T' || kind_of(key) == 'G' || kind_of(key) == 'J');
 }
 
 result<void> scan(const kv_store& kv, const kv_snapshot* at, kv_family family, std::string_view after, group_id group, group_hash groups,

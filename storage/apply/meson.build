@@ -19,6 +19,8 @@ apply_lib = static_library('waggle_apply',
     'account.cpp', 'collection_store.cpp', 'graph_header.cpp', 'group_scan.cpp', 'history.cpp', 'history_reader.cpp', 'home_group.cpp',
     'keyspace.cpp', 'late_changes.cpp', 'layout.cpp', 'layout_convert.cpp', 'parents.cpp', 'reported.cpp', 'residence.cpp', 'stored_point.cpp',
     'lost_points.cpp', 'nearby_points.cpp', 'preconditions.cpp', 'request_queue.cpp', 'snapshot_task.cpp']),
+  custom_target(kwargs: core_unit, output: 'archive.unity.cpp', input: [
+    'apply_archive.cpp', 'archive_journal.cpp', 'archive_stream.cpp', 'scratch_tenant.cpp']),
   'usage_history.cpp',
   include_directories: root_inc, dependencies: [records_dep, base_dep, kv_dep, log_dep, payload_dep])
 apply_dep = declare_dependency(link_with: apply_lib, dependencies: [records_dep, base_dep, kv_dep, log_dep, payload_dep])

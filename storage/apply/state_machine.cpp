@@ -87,6 +87,7 @@ result<applied_batch> state_machine::apply(const std::vector<committed_entry>& e
   const auto fail = [&](const failure& f) {
     collections_.clear();  // the cache may hold records of the batch that was not written
     accounts_.clear();
+    journal_.forget_all();
     if (tx.residences_before) residences_ = std::move(*tx.residences_before);
     return f;
   };
@@ -141,6 +142,7 @@ result<applied_batch> state_machine::apply(const std::vector<committed_entry>& e
     tx.overlay.put(meta, group_keys::applied(group_), tenant_keyspace::be64(last.value));
     tx.overlay.put(meta, group_keys::totals(group_), group_keys::encode(tx.totals));
     auto batch = tx.overlay.batch();
+    journal_.record(tx.overlay, batch, group_, last);
     quarantined_records::mark(batch, tx.quarantined, last);
     if (auto written = kv_.write(batch, kv_sync::no, life_); !written) return fail(written.error());
     keep_accounts(done.accounts, tx.counted_reads);
@@ -185,6 +187,7 @@ result<write_outcome> state_machine::apply_one(transaction& tx, log_index index,
     return taken;
   }
   if (residences_.is_away(entry.owner)) return refused_entry(ec::not_ready, "The tenant is being moved; retry");
+  if (const auto* step = archive_step_in(entry)) return take_archive_step(tx, index, entry.owner, *step);
   if (!entry.request.is_nil()) {
     auto seen = tx.overlay.get(meta, outcome_key(group_, entry.owner, entry.request));
     if (!seen) return seen.error();

@@ -18,6 +18,7 @@
 
 #include "base/error.hpp"
 #include "base/tenant_map.hpp"
+#include "storage/apply/archive_journal.hpp"
 #include "storage/apply/deltas.hpp"
 #include "storage/apply/fwd.hpp"
 #include "storage/apply/keyspace.hpp"
@@ -105,6 +106,9 @@ class state_machine {
   /// Null: the entry is no step of a tenant's move.
   static const put_record_op* step_of(const log_entry& entry);
   result<write_outcome> take_step(transaction& tx, log_index index, const put_record_op& step);
+  // apply_archive.cpp
+  result<write_outcome> take_archive_step(transaction& tx, log_index index, const tenant_id& owner, const put_record_op& op);
+  result<write_outcome> restore_keys(transaction& tx, const archive_step& step, const archive_stream& stream, const archive_mark& mark);
   // apply_apart.cpp
   /// An entry that its owner's database may have already, or can't take.
   result<write_outcome> apply_apart(transaction& tx, log_index index, const log_entry& entry);
@@ -122,6 +126,7 @@ class state_machine {
   log_index shared_applied_;  ///< what the shared database holds: ahead of `applied_` while the log is applied again
   group_totals totals_;
   residences residences_;
+  archive_journal journal_;
   std::map<std::pair<tenant_id, collection_id>, std::shared_ptr<void>> holds_;
   std::unordered_map<std::string, std::shared_ptr<const collection_record>> collections_;  ///< cache by record key
   /// Of tenants whose reads it has counted lately, as the store has them: nobody else writes them while it lives.

@@ -2,6 +2,7 @@
 import json
 import urllib.parse
 
+from archive_examples import Archived
 from bucket_proxy import offload_settings
 from cluster_nodes import Cluster
 from cluster_world import INBOUND_SECRET
@@ -267,7 +268,7 @@ class Nodes:
 
     @staticmethod
     def has(example):
-        return example.path.startswith(("/cluster/", "/replication/")) and not any(realm.has(example) for realm in (Tenants, OwnTenants, Encrypted))
+        return example.path.startswith(("/cluster/", "/replication/")) and not any(realm.has(example) for realm in (Tenants, OwnTenants, Encrypted, Archived))
 
     @property
     def client(self):
@@ -316,4 +317,4 @@ class Nodes:
         assert begun.status == 202, begun
 
 
-REALMS = [Alone, Graph, Accounts, SwitchedAccounts, OwnTenants, Encrypted, Tenants, Nodes]
+REALMS = [Alone, Graph, Accounts, SwitchedAccounts, OwnTenants, Encrypted, Archived, Tenants, Nodes]

@@ -92,6 +92,7 @@ OWN = {"waggle_jobs_gathered_total", "waggle_data_encrypted", "waggle_cluster_ba
        "waggle_tenant_bytes_total", "waggle_tenant_stores_open", "waggle_usage_recounts_total", "waggle_model_calls_waiting",
        "waggle_embedding_backlog_chunks", "waggle_embedding_stalled_seconds",
        "waggle_offload_fetch_seconds", "waggle_offloaded_tenants", "waggle_offload_blocked_tenants", "waggle_offload_garbage_objects",
+       "waggle_archive_enabled", "waggle_archive_age_seconds", "waggle_archive_pending_tenants", "waggle_archive_upload_failures_total", "waggle_archive_repairs_total",
        "waggle_paged_segments", "waggle_block_cache_bytes", "waggle_block_cache_lookups_total", "waggle_block_read_bytes_total",
        "waggle_class_waiting_jobs", "waggle_class_cpu_seconds_total", "waggle_staged_writes_total", "waggle_tenant_work_seconds_total"}
 POINTS = 9000  # more than a mutable segment holds

@@ -147,6 +147,7 @@ def test_two_tenants_on_the_cluster_of_the_readme(tmp_path, monkeypatch):
             local = re.sub(r":1500([234])", lambda port: f":{ports[int(port[1]) - 2]}", commands)
             output = terminal.run(local.replace("./waggle cluster up\n", ""))
             assert shown is None or abridges(shown, json.loads(output)), f"{commands}\n{output}"
+        assert local_cluster.demo() == 0
     finally:
         local_cluster.down()
 

@@ -28,8 +28,8 @@ def offloading(tmp_path):
         yield offload_settings(server.port) | {"offload.s3.credentials_file": file}
 
 
-def test_every_service_survives_exceptions(company, offloading):
-    world = company(**offloading, **{"hub.logs.enabled": "true"})
+def test_every_service_survives_exceptions(company, offloading, tmp_path):
+    world = company(**offloading, **{"hub.logs.enabled": "true", "archive.dir": tmp_path / "archive"})
     node = world.node
     groups = {name.removeprefix("throw ") for name in fault_names(node) if name.startswith("throw ")}
     looping = groups - ON_DEMAND

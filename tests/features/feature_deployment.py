@@ -55,6 +55,7 @@ class Deployment(contextlib.ExitStack):
     def settings(self, options):
         by_option = {
             "standalone": {},
+            "archive": {"archive.dir": self.directory / "archive", "archive.interval_seconds": 1},
             "cluster": {"cluster.listen": f"127.0.0.1:{free_port()}"},
             "encryption": self.encryption,
             "tenant_databases": {"hub.tenant_isolation": "storage"},
@@ -93,9 +94,9 @@ class Deployment(contextlib.ExitStack):
             self.nodes = [self.node(self.options).start()]
 
     @contextlib.contextmanager
-    def replacement(self):
+    def replacement(self, settings=None):
         """An empty single node that has only the master key and the directory of cluster backups."""
-        with self.node(self.options - {"cluster", "bucket", "shared_backups"}) as node:
+        with self.node(self.options - {"archive", "cluster", "bucket", "shared_backups"}, settings) as node:
             yield node.start()
         shutil.rmtree(node.directory)
 

@@ -5,8 +5,10 @@ prepared. It receives the names of the features that have acted meanwhile.
 """
 
 import contextlib
+import tempfile
 import time
 
+from archive_steps import copy_archive, restore_cluster, wait_until_archived
 from backup_steps import (
     back_up,
     back_up_to_bucket,
@@ -332,6 +334,20 @@ def cluster_backups(tenant):
         cluster_job(deployment.operator(node), f"/{backup}/restore")
         tenant.check(tenant.client(node), saved)
     deployment.operator().ok("DELETE", f"/cluster/backups/{backup}")
+
+
+def archive(tenant):
+    deployment = tenant.deployment
+    saved, then = tenant.state, wait_until_archived(deployment.nodes, deployment.headers)
+    is_erased = "erasure" in (yield)
+    wait_until_archived(deployment.nodes, deployment.headers)
+    for state, at in [(tenant.state, None)] + ([] if is_erased else [(saved, then)]):
+        # A restore takes its archive over, and may read offloaded objects but must not delete them.
+        with tempfile.TemporaryDirectory() as copy:
+            copy_archive(deployment.directory / "archive", copy)
+            with deployment.replacement({"archive.dir": copy}) as node:
+                restore_cluster(deployment.operator(node), at)
+                tenant.check(tenant.client(node), state)
 
 
 def stale_reads(tenant):

@@ -44,6 +44,7 @@ FEATURES = {
     "distributed": Feature(scenarios.distributed, ("cluster",)),
     "encryption": Feature(scenarios.encryption, ("encryption",)),
     "cluster_backups": Feature(scenarios.cluster_backups),
+    "archive": Feature(scenarios.archive, ("archive",)),
     "stale_reads": Feature(scenarios.stale_reads, ("cluster",)),
     "hibernation": Feature(scenarios.hibernation, tenant_request=("POST", "/hub/tenant/{id}/hibernate")),
     "offloading": Feature(scenarios.offloading, ("offloading",), ("POST", "/hub/tenant/{id}/offload")),

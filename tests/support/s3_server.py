@@ -43,6 +43,8 @@ class S3Server:
         self.token = None  # the session token that requests must carry
         self.object_lock = False  # uploads need Content-MD5
         self.versioned = False
+        self.versions = {}  # while it is versioned: (key, version id) -> bytes, or None for a delete marker
+        self.page_size = 1000
         self.policy = lambda method, query: None  # or (status, code) to refuse a request
         server = self
 
@@ -138,6 +140,14 @@ class S3Server:
             begun = "".join(f"<Upload><Key>{k}</Key><UploadId>{i}</UploadId></Upload>" for i, (k, _) in self.uploads.items()
                             if k.startswith(asked.get("prefix", "")))
             return self._answer(http, 200, f"<ListMultipartUploadsResult>{begun}</ListMultipartUploadsResult>")
+        if "list-type" in asked:
+            found = [(k, len(data)) for k, data in sorted(self.objects.copy().items()) if k.startswith(asked.get("prefix", "")) and k > asked.get("start-after", "")]
+            page = "".join(f"<Contents><Key>{k}</Key><Size>{size}</Size></Contents>" for k, size in found[:self.page_size])
+            return self._answer(http, 200, f"<ListBucketResult><IsTruncated>{str(len(found) > self.page_size).lower()}</IsTruncated>{page}</ListBucketResult>")
+        if "versions" in asked:
+            kinds = [(k, i, "Version" if data else "DeleteMarker") for (k, i), data in self.versions.copy().items() if k.startswith(asked["prefix"])]
+            page = "".join(f"<{kind}><Key>{k}</Key><VersionId>{i}</VersionId></{kind}>" for k, i, kind in kinds)
+            return self._answer(http, 200, f"<ListVersionsResult>{page}</ListVersionsResult>")
         if key not in self.objects:
             return self._error(http, 404, "NoSuchKey")
         data = self.objects[key]
@@ -148,8 +158,12 @@ class S3Server:
 
     def _put(self, http, key, asked, body):
         tag = f'"{hashlib.md5(body).hexdigest()}"'
+        if http.headers["If-None-Match"] == "*" and self.objects.setdefault(key, body) is not body:
+            return self._error(http, 412, "PreconditionFailed")
         if "partNumber" not in asked:
             self.objects[key] = body
+            if self.versioned:
+                self.versions[key, uuid.uuid4().hex] = body
         elif asked["uploadId"] in self.uploads:
             self.uploads[asked["uploadId"]][1][int(asked["partNumber"])] = body
         else:
@@ -177,8 +191,12 @@ class S3Server:
     def _delete(self, http, key, asked, _):
         if "uploadId" in asked:
             self.uploads.pop(asked["uploadId"], None)
+        elif "versionId" in asked:
+            self.versions.pop((key, asked["versionId"]), None)
         else:
             self.objects.pop(key, None)
+            if self.versioned:
+                self.versions[key, uuid.uuid4().hex] = None
         return self._answer(http, 204, "", {"x-amz-delete-marker": "true"} if self.versioned else None)
 
     def _error(self, http, status, code):

@@ -14,9 +14,9 @@ def read(path):
 
 
 def read_with_buckets(path):
-    """One function reads the keys of both buckets."""
+    """One function reads the keys of all buckets."""
     text = read(path)
-    return text + "".join(f'"{s3}{key}"' for key in re.findall(r's3 \+ "(\.\w+)"', text) for s3 in ("backup.s3", "offload.s3"))
+    return text + "".join(f'"{s3}{key}"' for key in re.findall(r's3 \+ "(\.\w+)"', text) for s3 in ("archive.s3", "backup.s3", "offload.s3"))
 
 
 def read_plans():
@@ -74,7 +74,7 @@ def test_every_key_is_read():
     rows = table.split("key_spec{")[1:]
     keys = [re.match(r'\.path = "([\w.]+)"', row)[1] for row in rows]
     assert len(keys) > 30
-    readers = "".join(map(read_with_buckets, ("subprojects/config/config/config.cpp", "subprojects/config/config/rules.cpp", "tools/waggled/providers.cpp", "tools/waggled/keeping.cpp", "tools/waggled/main.cpp"))) + read_plans()
+    readers = "".join(map(read_with_buckets, ("subprojects/config/config/config.cpp", "subprojects/config/config/archive_settings.cpp", "subprojects/config/config/rules.cpp", "tools/waggled/providers.cpp", "tools/waggled/keeping.cpp", "tools/waggled/main.cpp"))) + read_plans()
     unread = [key for key in keys if f'"{key}"' not in readers]
     assert not unread, f"keys that nothing reads: {unread}"
 
@@ -88,6 +88,6 @@ def table_rows():
 
 
 def test_validating_a_key_does_not_count_as_using_it():
-    readers = "".join(map(read_with_buckets, ("subprojects/config/config/config.cpp", "subprojects/config/config/operator_key.cpp", "tools/wagglectl/unlock.cpp", "tools/waggled/providers.cpp",
+    readers = "".join(map(read_with_buckets, ("subprojects/config/config/config.cpp", "subprojects/config/config/archive_settings.cpp", "subprojects/config/config/operator_key.cpp", "tools/wagglectl/unlock.cpp", "tools/waggled/providers.cpp",
                                  "tools/waggled/keeping.cpp", "tools/waggled/main.cpp"))) + read_plans()
     assert {key for key in table_rows() if f'"{key}"' not in readers} == STARTUP_CHECKS

@@ -2,7 +2,7 @@
 """Several nodes on loopback that are one database, with a double of HiveHub and its two users: up [--nodes N], status, demo, down.
 
 `up` loads a sample for the first user. `demo` writes through all nodes while it kills the one that leads that user's shard, and says what that
-cost. The programs come from the directory in WAGGLE_BUILD, the state lies in `.waggle/cluster` below the current directory.
+cost; then it loses all disks and restores the archive. The programs come from the directory in WAGGLE_BUILD, the state lies in `.waggle/cluster` below the current directory.
 """
 import argparse
 import json
@@ -18,6 +18,8 @@ import time
 import urllib.error
 import urllib.parse
 import urllib.request
+
+from tools.cluster.loss_demo import lose_and_restore
 
 STATE = pathlib.Path(".waggle/cluster")
 FIRST_PORT, FIRST_PEER_PORT = 15002, 15102
@@ -100,7 +102,8 @@ class Node(Program):
 
     def start(self, hub, token=None):
         settings = {"cluster.listen": f"127.0.0.1:{self.peer_port}", "cluster.node_id": self.name, "cluster.election_timeout_ms": 600,
-                    "cluster.heartbeat_ms": 100, "rate_limiting.default_requests_per_minute": 100000, "hub.enabled": "true", "hub.api_url": hub.url()}
+                    "cluster.heartbeat_ms": 100, "rate_limiting.default_requests_per_minute": 100000, "hub.enabled": "true", "hub.api_url": hub.url(),
+                    "archive.dir": STATE / "archive"}
         if token:
             file = STATE / f"{self.name}.token"
             file.touch(mode=0o600)
@@ -159,6 +162,15 @@ def load_sample(node):
         sys.exit("the sample is not loaded")
 
 
+def start_all(nodes, hub):
+    for node in nodes:
+        if node.pid():
+            continue
+        fresh = not (node.directory / "_node" / "peer.json").exists()
+        node.start(hub, call(nodes[0].port, "POST", "/cluster/tokens")["token"] if fresh and node is not nodes[0] else None)
+    wait_until(lambda: len(voters(nodes[0].port)) == len(nodes), "all nodes to vote")
+
+
 def up(count):
     STATE.mkdir(parents=True, exist_ok=True)
     hub = Hub()
@@ -167,12 +179,7 @@ def up(count):
     if not any(node.pid() for node in nodes):
         hub.stop()  # nobody needs the old one
     hub.start()
-    for node in nodes:
-        if node.pid():
-            continue
-        fresh = not (node.directory / "_node" / "peer.json").exists()
-        node.start(hub, call(nodes[0].port, "POST", "/cluster/tokens")["token"] if fresh and node is not nodes[0] else None)
-    wait_until(lambda: len(voters(nodes[0].port)) == len(nodes), "all nodes to vote")
+    start_all(nodes, hub)
     load_sample(nodes[0])
     status()
     last = f"http://127.0.0.1:{nodes[-1].port}"
@@ -189,8 +196,8 @@ def down():
 
 def demo():
     nodes = [n for n in known_nodes() if n.pid()]
-    if len(nodes) < 3:
-        sys.exit("the demonstration needs three running nodes: ./waggle cluster up")
+    if len(nodes) < 3 or len(nodes) < len(known_nodes()):
+        sys.exit("the demonstration needs all nodes running, and three at least: ./waggle cluster up")
     call(nodes[0].port, "POST", "/collections", {"name": "demo", "dimension": 2, "metric": "euclidean"}, key=ACME)
     places = call(nodes[0].port, "GET", f"/cluster/shard-distribution?tenant_id={ACME_ID}")["shard_to_node"]
     leads = next(place["node_id"] for place in places if place["role"] == "leader")
@@ -229,7 +236,7 @@ def demo():
     print(f"{len(acked)} points acknowledged, {there} of them there, {failed} requests failed, longest pause {gap * 1000:.0f} ms")
     wait_until(lambda: len(voters(asked[0].port)) == len(nodes), "the killed node to come back")
     status()
-    return 0 if there == len(acked) else 1
+    return 0 if there == len(acked) and lose_and_restore(sys.modules[__name__], nodes) else 1
 
 
 if __name__ == "__main__":

@@ -142,6 +142,7 @@ backup_commands::backup_commands(CLI::App& app) {
   auto* position = restore_->add_option("--lsn", lsn_, "Restore to this log sequence number; see `backup restore-points`");
   for (auto* one : {time, position}) one->excludes(saved);
   time->excludes(position);
+  restore_->add_flag("--from-archive")->description("Take the tenant's state at that time from the archive (operators only)")->needs(time);
   restore_->add_option("--suffix", suffix_, "Append this suffix, such as _old, to collection names not given in --rename");
   restore_->add_option("--graph-as", graph_as_, "Restore the property graph beside the original, as a copy in this collection")->type_name("NAME");
   with_collections(restore_);
@@ -262,6 +263,7 @@ outcome<exit_code> backup_commands::restore(command_context& context) const {
   w.begin_object().member("overwrite", overwrite_);
   if (!id_.empty()) w.member("backup_id", id_);
   if (!at_.empty()) w.member("at", at_);
+  if (restore_->count("--from-archive") > 0) w.member("from_archive", true);
   if (restore_->count("--lsn") > 0) w.member("lsn", lsn_);
   if (restore_->count("--graph-as") > 0) w.member("graph_as", graph_as_);
   if (!suffix_.empty()) w.member("target_suffix", suffix_);

@@ -20,7 +20,7 @@ outcome<exit_code> tell(command_context& context, const outcome<json_value>& roo
 }
 }  // namespace
 
-cluster_commands::cluster_commands(CLI::App& app) : backups_(app) {
+cluster_commands::cluster_commands(CLI::App& app) : archive_(app), backups_(app) {
   members_ = app.add_subcommand("members", "List the nodes of the cluster");
   shards_ = app.add_subcommand("shards", "List the replication groups with their replicas and leaders");
   shards_->add_option("--tenant", tenant_, "Show only this tenant's primary group")->type_name("UUID");
@@ -41,10 +41,11 @@ cluster_commands::cluster_commands(CLI::App& app) : backups_(app) {
 }
 
 bool cluster_commands::parsed() const {
-  return backups_.parsed() || members_->parsed() || shards_->parsed() || token_->parsed() || remove_->parsed() || failover_->parsed() || recover_->parsed();
+  return archive_.parsed() || backups_.parsed() || members_->parsed() || shards_->parsed() || token_->parsed() || remove_->parsed() || failover_->parsed() || recover_->parsed();
 }
 
 outcome<exit_code> cluster_commands::run(command_context& context) const {
+  if (archive_.parsed()) return archive_.run(context);
   if (backups_.parsed()) return backups_.run(context);
   if (members_->parsed()) return members(context);
   if (shards_->parsed()) return shards(context);

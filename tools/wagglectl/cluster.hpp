@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <string>
 
+#include "tools/wagglectl/archive_commands.hpp"
 #include "tools/wagglectl/cluster_backups.hpp"
 #include "tools/wagglectl/commands.hpp"
 
@@ -28,6 +29,7 @@ class cluster_commands {
   outcome<exit_code> failover(command_context& context) const;
   outcome<exit_code> recover(command_context& context) const;
 
+  archive_commands archive_;
   cluster_backup_commands backups_;
   CLI::App* members_;
   CLI::App* shards_;

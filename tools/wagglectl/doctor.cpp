@@ -6,6 +6,7 @@
 #include "base/clock.hpp"
 #include "base/datetime.hpp"
 #include "base/text_out.hpp"
+#include "tools/wagglectl/archive_commands.hpp"
 #include "tools/wagglectl/commands.hpp"
 #include "tools/wagglectl/doctor_damage.hpp"
 #include "tools/wagglectl/doctor_security.hpp"
@@ -82,6 +83,9 @@ void examine_node(command_context& context, std::vector<finding>& out) {
   out.push_back(judge_shards(shards ? (*shards)["shard_to_node"] : json_value(), down));
   auto backups = api.get("/cluster/backups");
   out.push_back(judge_cluster_backups(backups ? *backups : json_value()));
+  const bool has_backups = out.back().result == verdict::ok;
+  auto archive = api.get("/cluster/archive");
+  out.push_back(judge_archive(archive ? *archive : json_value(), has_backups));
 }
 
 void examine_machine(const doctor_options& options, std::vector<finding>& out) {

@@ -9,6 +9,7 @@ namespace {
 /// Whether the command changes nothing under --dry-run. A new command is refused until it is listed here.
 bool safe_in_dry_run(const CLI::App& command, const std::string& path) {
   static const std::set<std::string_view> read_only = {"accounts list",
+                                                       "archive status",
                                                        "audit tail",
                                                        "audit verify",
                                                        "backup jobs",

@@ -44,7 +44,7 @@ graph_commands_lib = static_library('wagglectl_graph',
 # The command-line client is a library plus a small main, so that tests run whole commands in-process.
 wagglectl_lib = static_library('wagglectl',
   custom_target(kwargs: core_unit, output: 'parser.unity.cpp', input: [
-    'backup_schedule.cpp', 'backups.cpp', 'cli.cpp', 'cluster.cpp', 'cluster_backups.cpp', 'founding.cpp',
+    'archive_commands.cpp', 'backup_schedule.cpp', 'backups.cpp', 'cli.cpp', 'cluster.cpp', 'cluster_backups.cpp', 'founding.cpp',
     'dry_run.cpp', 'duration_option.cpp', 'help.cpp', 'import_arguments.cpp', 'moves.cpp', 'node_names.cpp', 'point_commands.cpp',
     'decrypt.cpp', 'tenancy.cpp', 'tenant_copies.cpp', 'graph/graph_commands.cpp', 'accounts.cpp', 'tenant_arguments.cpp', 'upgrade.cpp',
     'number_options.cpp', 'reembed_command.cpp', 'deleted_collections.cpp', 'fork_command.cpp', 'tenant_billing.cpp', 'tenant_names.cpp', 'usage_command.cpp']),
@@ -62,9 +62,9 @@ wagglectl_lib = static_library('wagglectl',
     'api.cpp', 'backup_drill.cpp', 'backup_transfer.cpp', 'private_file.cpp', 'backup_work.cpp', 'collections.cpp',
     'console.cpp', 'disk_probe.cpp', 'doctor.cpp', 'doctor_judge.cpp', 'endpoint.cpp', 'doctor_hub.cpp', 'hub_connection.cpp', 'hub_keys.cpp',
     'mcp.cpp', 'migrate.cpp', 'node_settings.cpp', 'search.cpp', 'status.cpp', 'audit.cpp',
-    'compact.cpp', 'scrub.cpp', 'usage.cpp', 'doctor_damage.cpp', 'doctor_security.cpp', 'payload_cells.cpp']),
+    'compact.cpp', 'scrub.cpp', 'doctor_damage.cpp', 'doctor_security.cpp', 'payload_cells.cpp']),
   custom_target(kwargs: core_unit, output: 'tenant_commands.unity.cpp', input: [
-    'export_download.cpp', 'ip_lists.cpp', 'keys.cpp', 'tenant_tiers.cpp', 'tenants.cpp', 'usage_listing.cpp']),
+    'export_download.cpp', 'ip_lists.cpp', 'keys.cpp', 'tenant_tiers.cpp', 'tenants.cpp', 'usage.cpp', 'usage_listing.cpp']),
   override_options: cold_code, cpp_args: version_arg, link_with: graph_commands_lib,
   include_directories: root_inc,
   dependencies: [import_files_dep, apply_dep, audit_chain_dep, base_dep, boost_dep, hub_cores_dep, config_dep, net_http_dep, openssl_dep, peer_files_dep, cli11_dep, markdown_fields_dep, threads_dep])

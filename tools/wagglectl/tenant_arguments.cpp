@@ -27,6 +27,7 @@ struct tenant_argument {
 
 constexpr auto tenant_arguments = std::to_array<tenant_argument>({
     {"accounts settle", "--tenant", if_unknown::refuse},
+    {"archive restore", "--tenant", if_unknown::ask_node},
     {"audit tail", "--tenant"},
     {"backup", "--user"},
     {"backup drill", "--scratch-user"},

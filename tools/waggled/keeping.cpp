@@ -8,6 +8,9 @@ keeping keeping_of(const config& loaded) {
   k.offload_bucket = bucket_settings_of(loaded, "offload.s3");
   k.offload_idle_ms = 1000 * loaded.number("offload.idle_seconds");
   k.offload_retention_ms = 1000 * loaded.number("offload.retention_seconds");
+  k.archive = archive_settings_of(loaded);
+  // A restore to any time in the archive needs the objects of that time.
+  if (!k.archive.directory.empty() || !k.archive.bucket.endpoint.empty()) k.offload_retention_ms = std::max(k.offload_retention_ms, k.archive.retention_ms);
   constexpr std::uint64_t hour_ms = 3'600'000;
   if (loaded.flag("backup.enabled") && loaded.flag("backup.pitr.enabled"))
     k.past = {hour_ms * static_cast<std::uint64_t>(loaded.number("backup.pitr.window_hours")),

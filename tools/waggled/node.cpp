@@ -15,6 +15,7 @@
 #include "cluster/control/bootstrap_protocol.hpp"
 #include "cluster/control/identity_copies.hpp"
 #include "cluster/control/node_secrets.hpp"
+#include "net/admin/archive.hpp"
 #include "net/admin/costs.hpp"
 #include "net/admin/damage.hpp"
 #include "net/admin/exports.hpp"
@@ -118,6 +119,7 @@ result<void> node::start() {
       {"oauth", by(&node::open_oauth)},
       {"audit", by(&node::open_audit)},
       {"tenancy", by(&node::open_tenants)},
+      {"archive_services", by(&node::open_archive)},
       {"backup_services", by(&node::open_backups)},
       {"account_scopes", [this] { return check_accounts(access_->identity.get(), *data_->roll, *runtime_, config_); }},
       {"identity_copies", copy_identity},
@@ -138,6 +140,7 @@ result<void> node::start() {
       children::service("tenant_transfer", tenancy_->copies),
       children::service("backups", tenancy_->backups),
       children::service("cluster_backups", tenancy_->cluster_backups),
+      children::service("archive", tenancy_->archive),
       children::service("warm_replicas", cluster_->warm),
       children::service("cluster_controller", cluster_->controller),
       children::service("state_comparison", cluster_->comparison),
@@ -264,6 +267,8 @@ result<void> node::start_actors() {
   data_->entries = std::make_unique<ledger>(*services_, *groups_, clock_);
   data_->records = std::make_unique<node_records>(*data_->entries, *kv_);
   if (auto loaded = load_upgrade_state(); !loaded) return loaded;
+  if (auto loaded = known_.archive.load(*kv_); !loaded) return loaded;
+  if (const auto records = data_->records->read(cluster_backups_space)) known_.restoring.take(*records);
   if (card_)
     data_->roll = std::make_unique<cluster_roll>(*runtime_, *kv_, clock_, *groups_, *cluster_->rpc);
   else
@@ -298,7 +303,7 @@ result<void> node::start_actors() {
                                                                 config_.durability.scrub_interval_seconds, config_.durability.scrub_bytes_per_second});
   tenancy_->expiry = std::make_unique<ended_points>(*services_, *data_->entries, *data_->grants, [this] { return known_.restoring.on(); });
   tenancy_->keeper = std::make_unique<tenant_keeper>(tenant_keeper::parts{*services_, directory_, *groups_, *data_->entries, *data_->records, known_.standings, *data_->roll,
-                                                                 data_->usage->writer, state_.node_id, *data_->jobs, *data_->grants});
+                                                                 data_->usage->writer, state_.node_id, *data_->jobs, *data_->grants, config_.tenancy.export_dir});
   tenant_metrics_ = std::make_unique<rest::tenant_metrics>(
       config_.metrics, [rt = runtime_.get()](const tenant_id& tenant) { return rt->spent(tenant); });
   tenancy_->costs = std::make_unique<tenant_costs>(*services_, *groups_, *tenant_metrics_);
@@ -357,6 +362,7 @@ rest::route_table node::routes() {
                                      static_cast<cluster_roll*>(&roll), &known_.audit_ends, &control->balancer});
   else
     table.add(rest::cluster_routes, {config_, state_, roll});
+  table.add(rest::archive_routes, {*tenancy_->archive});
   table.add(rest::scrub_routes, {state_, *tenancy_->scrubs});
   table.add(rest::offload_routes, {roll, *tenancy_->offloads});
   table.add(rest::billing_routes, {door, roll, usage.at_hub, access_->hub.get()});

@@ -62,6 +62,7 @@ class node {
   result<void> open_audit();
   result<void> open_tenants();
   result<void> tell_orchestrator();
+  result<void> open_archive();
   result<void> open_backups();
   void open_cluster_backups(archive_reader::bounds bounds);
   rest::route_table routes();

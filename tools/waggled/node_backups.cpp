@@ -17,7 +17,11 @@ result<void> node::open_backups() {
   const auto& config = config_.backup;
   tenancy_->history = std::make_unique<history_upkeep>(*services_, *data_->entries, kept_.past);
   tenancy_->old_graphs = std::make_unique<graph_migration>(*services_, *data_->entries, *data_->db, request_settings(config_));
-  tenancy_->keeper->publish_key_links_by([this] { return publish_key_links(*runtime_, kept_.cluster.directory, tenancy_->s3.get()); });
+  tenancy_->keeper->publish_key_links_by([this]() -> boost::asio::awaitable<result<void>> {
+    const auto archived = co_await tenancy_->archive->publish_key_links();
+    const auto beside_backups = co_await publish_key_links(*runtime_, kept_.cluster.directory, tenancy_->s3.get());
+    co_return archived ? beside_backups : archived;
+  });
   if (!config.enabled) return {};
   archive_reader::bounds bounds;
   bounds.unpacked_bytes_max = config.unpacked_bytes_max;
@@ -36,7 +40,7 @@ result<void> node::open_backups() {
   tenancy_->backups = std::make_unique<backup_service>(backup_dependencies{
       *services_, *data_->entries, *data_->records, data_->usage->limits, *data_->grants, *data_->jobs, metrics_, known_.members,
       cluster_->rpc.get(), tenancy_->s3.get(), config, bounds, when_removed, when_run, [this] { return known_.restoring.on(); },
-      std::bind_front(&ended_points::spare, tenancy_->expiry.get())});
+      std::bind_front(&ended_points::spare, tenancy_->expiry.get()), std::bind_front(&archive_service::view, tenancy_->archive.get())});
   auto* backups = tenancy_->backups.get();
   data_->db->archive_snapshots_in(backups->archive);
   tenancy_->migration->archive_snapshots_in(backups->archive);
@@ -49,7 +53,6 @@ result<void> node::open_backups() {
 }
 
 void node::open_cluster_backups(archive_reader::bounds bounds) {
-  if (const auto records = data_->records->read(cluster_backups_space)) known_.restoring.take(*records);
   tenancy_->cluster_backups = std::make_unique<cluster_keeper>(
       cluster_keeper::parts{*services_, *data_->entries, *data_->records, *data_->roll, cluster_->rpc.get(), known_.members, kept_.cluster, std::move(bounds),
                             state_.node_id, metrics_, known_.restoring, *data_->jobs, *data_->grants});

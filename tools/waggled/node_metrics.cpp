@@ -104,7 +104,8 @@ tenant_watch node::watch_tenants() {
   auto& restarts = metrics_.family(metric_kind::counter, "waggle_actor_restarts_total",
                                    "Actors that failed and restart on the next request", {"kind"})
                        .counter({"tenant"});
-  return {[&woke](double seconds) { woke.observe(seconds); }, [&restarts] { restarts.add(); }};
+  return {[&woke](double seconds) { woke.observe(seconds); }, [&restarts] { restarts.add(); },
+          [this](const tenant_id& tenant) { return is_pending(known_.archive, known_.standings, tenant, clock_.unix_ms()); }};
 }
 
 /// What lags is known where a group is led, but for how old a replica is.

@@ -3,6 +3,7 @@
 #include <memory>
 #include <vector>
 
+#include "actors/archive/archive_service.hpp"
 #include "actors/audit/audit_log.hpp"
 #include "actors/backup/backup_service.hpp"
 #include "actors/client/database.hpp"
@@ -68,6 +69,7 @@ struct control_records {
     inactive.take(changes);
     plans.take(changes);
     events.take(changes);
+    archive.take(changes);  // last: a tenant is served as soon as it is not pending
   }
   std::unique_ptr<move_book> moves;
   member_book members;
@@ -81,6 +83,7 @@ struct control_records {
   inactive_users inactive;
   plan_registry plans;
   event_book events;
+  archive_registry archive;
 };
 
 /// The way to tenants' data, and its metering.
@@ -145,6 +148,8 @@ struct tenancy_subsystem {
   std::unique_ptr<cluster_keeper> cluster_backups;
   std::unique_ptr<bucket> offload_s3;  ///< null without offload.s3
   std::unique_ptr<offload_service> offloads;
+  std::unique_ptr<small_object_store> archive_store;  ///< null without archive.dir and archive.s3
+  std::unique_ptr<archive_service> archive;
 };
 
 /// What serves clients.

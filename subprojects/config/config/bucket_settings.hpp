@@ -1,5 +1,5 @@
 #pragma once
-// `backup.s3` or `offload.s3`: a bucket of any S3-compatible service. Pure.
+// `archive.s3`, `backup.s3` or `offload.s3`: a bucket of any S3-compatible service. Pure.
 #include <cstddef>
 #include <string>
 

@@ -452,9 +452,10 @@ bucket_settings bucket_settings_of(const config& loaded, const std::string& s3) 
                              loaded.origin(s3 + ".access_key_id").place != "AWS_ACCESS_KEY_ID";
   s3_credentials credentials{loaded.text(s3 + ".access_key_id"), loaded.text(s3 + ".secret_access_key"),
                              foreign_token ? "" : loaded.text(s3 + ".session_token")};
+  const auto part_mb = s3 == "archive.s3" ? 8 : loaded.number(s3 + ".part_mb");  // the archive has no multipart uploads
   return {loaded.text(s3 + ".endpoint"), loaded.text(s3 + ".bucket"), loaded.text(s3 + ".region"), loaded.text(s3 + ".prefix"),
           std::move(credentials), loaded.text(s3 + ".credentials_file"), loaded.text(s3 + ".profile"), loaded.flag(s3 + ".path_style"),
-          static_cast<std::size_t>(loaded.number(s3 + ".part_mb")) << 20, s3};
+          static_cast<std::size_t>(part_mb) << 20, s3};
 }
 
 cluster_backup_settings cluster_backups_of(const config& from) {

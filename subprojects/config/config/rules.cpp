@@ -46,6 +46,7 @@ class rule_checker {
     check_audit();
     check_bucket("backup.s3");
     check_offload();
+    check_archive();
     check_encryption();
   }
 
@@ -423,6 +424,15 @@ class rule_checker {
     const bool has_bucket = !c_.text("offload.s3.endpoint").empty();
     if (!has_bucket && c_.number("offload.idle_seconds") != 0) refuse("offload.idle_seconds", "needs offload.s3.endpoint");
     if (has_bucket && !cluster_mode_) refuse("offload.s3.endpoint", "needs multi-tenant mode (cluster.enabled)");
+  }
+
+  void check_archive() {
+    check_bucket("archive.s3");
+    const auto& directory = c_.text("archive.dir");
+    if (directory.empty()) return;
+    if (!c_.text("archive.s3.endpoint").empty()) refuse("archive.dir", "can't be combined with archive.s3: a cluster has one archive");
+    const auto whole = [](const std::string& path) { return (std::filesystem::current_path() / path / "").lexically_normal().string(); };
+    if (whole(directory).starts_with(whole(c_.text("data_dir")))) refuse("archive.dir", "must be outside data_dir, on storage that survives the node");
   }
 
   const config& c_;

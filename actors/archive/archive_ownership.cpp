@@ -1,0 +1,127 @@
+#include "actors/archive/archive_ownership.hpp"
+
+#include "base/log.hpp"
+#include "base/uuid.hpp"
+#include "storage/log/operation.hpp"
+
+namespace waggle {
+
+archive_reply<std::optional<archive_ownership::owner_object>> archive_ownership::read_newest() {
+  std::string prefix(owners_folder), from_start;
+  const auto page = co_await with_.list_page(std::move(prefix), std::move(from_start));
+  if (!page) co_return page.error();
+  for (const auto& one : page->objects) {
+    const auto epoch = epoch_of_owner_object(one.key);
+    if (!epoch) continue;
+    const auto json = co_await with_.get(one.key, 0, one.bytes);
+    if (!json) co_return json.error();
+    auto document = decode_owner_document(json->value_or(""));
+    if (!document) co_return document.error();
+    owner_object newest{*epoch, std::move(*document)};
+    co_return newest;
+  }
+  co_return std::nullopt;
+}
+
+archive_ownership::finding archive_ownership::judge(std::optional<owner_object> newest) const {
+  const auto claim = with_.registry.claim();
+  if (newest && (!claim || (newest->document.token != claim->token && newest->document.token != claim->previous)))
+    return {state::foreign, std::move(newest),
+            failure(ec::conflict,
+                    "The archive belongs to another cluster, so nothing is archived; restore it with `wagglectl "
+                    "archive restore`, take it over with `wagglectl archive claim`, or configure another location")};
+  if (newest && newest->document.timelines.back().number == claim->timeline.number)
+    return {state::own, std::move(newest)};
+  return {state::unclaimed, std::move(newest),
+          failure(ec::not_ready,
+                  "The archive has no owner object of this cluster yet; if this lasts, give all nodes the same "
+                  "archive settings")};
+}
+
+archive_ownership::finding archive_ownership::remember(finding found) {
+  const std::lock_guard guard(lock_);
+  if (found.now != last_.now && found.now == state::own)
+    log_event(log_level::info, "archive", "the archive is this cluster's", {{"location", with_.location}});
+  else if (found.now != last_.now && found.now != state::unclaimed)
+    log_event(log_level::error, "archive", "the archive cannot be written",
+              {{"location", with_.location}, {"why", found.why.message}, {"detail", found.why.log_text}});
+  last_ = found;
+  with_.registry.changed.notify();
+  return found;
+}
+
+archive_ownership::finding archive_ownership::last() const {
+  const std::lock_guard guard(lock_);
+  return last_;
+}
+
+std::optional<owner_document> archive_ownership::own_document() const {
+  const auto found = last();
+  if (found.now != state::own || found.newest->document.timelines.back().number != with_.registry.timeline())
+    return std::nullopt;
+  return found.newest->document;
+}
+
+boost::asio::awaitable<archive_ownership::finding> archive_ownership::check() {
+  auto newest = co_await read_newest();
+  co_return remember(newest ? judge(std::move(*newest)) : finding{state::unreachable, std::nullopt, newest.error()});
+}
+
+archive_claim archive_ownership::claim_after(const std::optional<owner_object>& newest, std::int64_t from_ms) const {
+  const auto before = with_.registry.claim().value_or(archive_claim());
+  const auto now_ms = with_.node.time.unix_ms();
+  // No mark of another archive may fit this one.
+  const auto last = std::max(before.timeline.number, newest ? newest->document.timelines.back().number : 0);
+  const archive_timeline timeline{std::max(last + 1, static_cast<std::uint64_t>(now_ms)), now_ms, from_ms};
+  return {new_uuid_v4(), newest ? newest->document.token : "", timeline, before.version};
+}
+
+bool archive_ownership::is_due() const { return with_.node.time.steady_us() >= renew_at_us_ || !own_document(); }
+
+archive_reply<void> archive_ownership::write_next(std::optional<owner_object> newest, archive_claim claim) {
+  auto next = newest.value_or(owner_object());
+  auto& document = next.document;
+  document.token = claim.token;
+  document.written_ms = with_.node.time.unix_ms();
+  if (!newest) document.earliest_ms = claim.timeline.began_ms;
+  // A restore may read a time that has left the window since.
+  if (with_.registry.pending_count() == 0 && !with_.registry.restores_control())
+    document.earliest_ms = std::max(document.earliest_ms, document.written_ms - with_.retention_ms);
+  if (!newest || document.timelines.back() != claim.timeline) document.timelines.push_back(claim.timeline);
+  auto name = with_.store->prefix() + owner_object_name(++next.epoch);
+  const auto is_first = co_await with_.store->create(std::move(name), encode_owner_document(document));
+  if (!is_first) co_return is_first.error();
+  renew_at_us_ = with_.node.time.steady_us() + 1000 * with_.checkpoint_interval_ms;
+  // The one before stays for readers that have just listed it, and against a writer that is as far behind.
+  std::string prefix(owners_folder);
+  const auto all = co_await with_.list_all(std::move(prefix));
+  if (!all || !*is_first) co_return result<void>();
+  for (const auto& one : *all)
+    if (epoch_of_owner_object(one.key).value_or(next.epoch) + 1 < next.epoch)
+      static_cast<void>(co_await with_.remove(one.key));
+  co_return result<void>();
+}
+
+boost::asio::awaitable<archive_ownership::finding> archive_ownership::tend() {
+  auto newest = co_await read_newest();
+  if (!newest) co_return remember({state::unreachable, std::nullopt, newest.error()});
+  auto found = judge(*newest);
+  auto claim = with_.registry.claim().value_or(archive_claim());
+  // A share that is not mounted looks empty, and a restore must not take that for its tenants' data.
+  const bool is_needed = with_.registry.pending_count() != 0 || with_.registry.restores_control();
+  if (found.now == state::foreign || (!*newest && is_needed)) co_return remember(std::move(found));
+  result<void> done;
+  if (!*newest || (*newest)->document.token == claim.token) {
+    if (*newest)
+      claim.previous = std::exchange(claim.token, new_uuid_v4());
+    else
+      claim = claim_after(*newest, newest_time);
+    std::vector<operation> record{record_of(claim)};
+    done = co_await with_.write_records(std::move(record));
+  }
+  if (done) done = co_await write_next(*newest, claim);
+  if (!done) co_return remember({state::unreachable, std::nullopt, done.error()});
+  co_return co_await check();
+}
+
+}  // namespace waggle

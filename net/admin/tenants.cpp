@@ -140,7 +140,7 @@ answer tenant_cleanup(tenant_admin_context& c) {
   const auto text = d.text({"tenant_id"});
   if (!d.failed() && !d.boolean({"confirm"}, false)) d.refuse("confirm", "must be true: erasure cannot be undone");
   const auto mode = d.optional_text({"mode"}).value_or("auto");
-  const bool backups_too = d.boolean({"delete_backups"}, false);
+  const bool backups_too = d.boolean({"delete_backups"}, true);
   if (mode != "auto" && mode != "erase" && mode != "crypto_shred") d.refuse("mode", "must be auto, erase or crypto_shred");
   const bool shreds = c.keeper.shreds();
   if (mode == "crypto_shred" && !shreds) d.refuse("mode", "crypto_shred needs tenancy.encryption.enabled");

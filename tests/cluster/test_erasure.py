@@ -2,6 +2,7 @@
 import concurrent.futures
 import glob
 import secrets
+import shutil
 import time
 
 import pytest
@@ -73,10 +74,17 @@ def test_a_node_that_was_down_does_with_backups_what_the_others_did(company, del
     cluster.wait_until(lambda: sum(bool(files(node)) for node in cluster.nodes) == 2)
     away = next(node for node in cluster.nodes if files(node) and node is not world.node)
     away.stop()
+    user = world.users["acme"]
+    exported = world.service().ok("POST", f"/hub/tenant/{user}/migrate", {"migration_type": "export"})
+    exports = [node.data_dir / "_node" / "exports" / user for node in (world.node, away)]
+    assert exported["success"]
+    shutil.copytree(*exports)  # as if it had led the tenant during an export
     erase(world, delete_backups)
+    assert exports[0].exists() != delete_backups
     away.start()
     cluster.wait_until(lambda: list(away.data_dir.glob("_node/erased/*")))
     assert bool(files(away)) != delete_backups
+    assert exports[1].exists() != delete_backups
     assert not found(away.data_dir, "old")
 
 

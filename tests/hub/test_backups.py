@@ -176,10 +176,10 @@ def test_backups_outlive_their_tenant_or_go_with_it(world):
     fill(acme)
     made = create(acme)
     files = world.node.data_dir / "hub_backups" / user
-    assert service.ok("POST", "/hub/tenant/cleanup", {"tenant_id": user, "confirm": True})["backups_deleted"] == 0
+    assert service.ok("POST", "/hub/tenant/cleanup", {"tenant_id": user, "confirm": True, "delete_backups": False})["backups_deleted"] == 0
     assert acme.ok("GET", "/collections")["total"] == 0 and acme.ok("GET", "/hub/backups")["backups"] == [made]
     assert acme.ok("POST", "/hub/backups/restore", {"backup_id": made["id"]})["restore_result"]["vectors_restored"] == 5
-    assert service.ok("POST", "/hub/tenant/cleanup", {"tenant_id": user, "confirm": True, "delete_backups": True})["backups_deleted"] == 1
+    assert service.ok("POST", "/hub/tenant/cleanup", {"tenant_id": user, "confirm": True})["backups_deleted"] == 1
     assert acme.ok("GET", "/hub/backups")["backups"] == [] and not files.exists()
     # HiveHub's word that a user is gone means all of it.
     fill(acme)

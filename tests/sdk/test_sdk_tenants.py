@@ -83,7 +83,7 @@ def test_a_tenant_from_creation_to_erasure(sdk, backend):
     assert names(sdk.ok("list_collections", own)) == ["notes"]
 
     backend.client(own["api_key"]).ok("POST", "/hub/backups", {"name": "last"})
-    erased = sdk.ok("delete_tenant", tenant_id=acme, delete_backups=True)
+    erased = sdk.ok("delete_tenant", tenant_id=acme)
     assert [erased[f"{what}_deleted"] for what in ("collections", "vectors", "backups")] == [1, 3, 1]
     assert sdk.ok("find_tenant", name="Acme") is None
 

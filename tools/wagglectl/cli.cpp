@@ -89,7 +89,7 @@ struct command_line {
   CLI::App* tenant_show = nullptr;
   CLI::App* tenant_quota = nullptr;
   CLI::App* tenant_cleanup = nullptr;
-  bool delete_backups = false;
+  bool delete_backups = true;
   std::vector<CLI::App*> tenant_acts;
   std::optional<tenant_billing_commands> tenant_billing;
   std::optional<tenant_copy_commands> tenant_copies;
@@ -305,7 +305,7 @@ struct command_line {
     tenant_list = tenant->add_subcommand("list", "List tenants and their usage");
     tenant_show = tenant->add_subcommand("show", "Describe a tenant");
     tenant_cleanup = tenant->add_subcommand("cleanup", "Erase a tenant and its data");
-    tenant_cleanup->add_flag("--delete-backups", delete_backups, "Also delete the tenant's backups");
+    tenant_cleanup->add_flag("--delete-backups,!--keep-backups", delete_backups, "Delete the tenant's backups and exports (the default), or keep them");
     for (auto* command : {tenant_show, tenant_cleanup}) command->add_option("tenant", tenant_id, "Name or UUID of the tenant")->required();
     const std::pair<const char*, const char*> acts[] = {{"suspend", "Reject a tenant's requests and keep its data"},
                                                         {"resume", "End a tenant's suspension"},

@@ -55,7 +55,7 @@ func (t Tenant) complete() bool { return t.TenantID != "" }
 
 // ErasureOptions are the optional parts of a call to [Client.DeleteTenant].
 type ErasureOptions struct {
-	DeleteBackups bool `json:"delete_backups"`
+	KeepBackups bool `json:"keep_backups"`
 }
 
 // Erasure says what was deleted with a tenant.
@@ -140,9 +140,9 @@ func (c *Client) ResumeTenant(ctx context.Context, tenantID string, options ...W
 	return err
 }
 
-// DeleteTenant erases the tenant's data. This cannot be undone.
+// DeleteTenant erases the tenant's data, backups and exports. This cannot be undone.
 func (c *Client) DeleteTenant(ctx context.Context, tenantID string, erasure ErasureOptions, options ...WriteOption) (Erasure, error) {
-	body := map[string]any{"tenant_id": tenantID, "confirm": true, "delete_backups": erasure.DeleteBackups}
+	body := map[string]any{"tenant_id": tenantID, "confirm": true, "delete_backups": !erasure.KeepBackups}
 	return read[Erasure](c.write(ctx, post("/hub/tenant/cleanup", body), options))
 }
 

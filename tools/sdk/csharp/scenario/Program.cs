@@ -192,7 +192,7 @@ async Task<object?> RunAsync(WaggleClient client, string? op, JsonNode arguments
         "list_tenants" => await client.ListTenantsAsync(token),
         "rename_tenant" => await client.RenameTenantAsync(tenant, name, requestId, token),
         "set_tenant_limits" => await client.SetTenantLimitsAsync(tenant, Native<Dictionary<LimitName, ulong?>>(arguments["limits"]), requestId, token),
-        "delete_tenant" => await client.DeleteTenantAsync(tenant, (bool?)arguments["delete_backups"] ?? false, requestId, token),
+        "delete_tenant" => await client.DeleteTenantAsync(tenant, (bool?)arguments["keep_backups"] ?? false, requestId, token),
         "create_key" => await client.CreateKeyAsync(name, Native<KeyOptions>(arguments), token),
         "list_keys" => await client.ListKeysAsync(token),
         _ => throw new InvalidDataException($"Unknown op {op}"),

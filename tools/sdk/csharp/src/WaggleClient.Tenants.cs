@@ -49,11 +49,11 @@ public sealed partial class WaggleClient
     public Task ResumeTenantAsync(Guid tenantId, string? requestId = null, CancellationToken cancellationToken = default) =>
         SendAsync(new(HttpMethod.Post, $"/hub/tenant/{tenantId}/resume", null, Wire.RequestIdOrNew(requestId)), cancellationToken);
 
-    /// <summary>Erases the tenant's data. This cannot be undone.</summary>
+    /// <summary>Erases the tenant's data, backups and exports. This cannot be undone.</summary>
     public Task<Erasure> DeleteTenantAsync(
-        Guid tenantId, bool deleteBackups = false, string? requestId = null, CancellationToken cancellationToken = default)
+        Guid tenantId, bool keepBackups = false, string? requestId = null, CancellationToken cancellationToken = default)
     {
-        var call = Call.Post("/hub/tenant/cleanup", new { tenantId, confirm = true, deleteBackups }, Wire.RequestIdOrNew(requestId));
+        var call = Call.Post("/hub/tenant/cleanup", new { tenantId, confirm = true, deleteBackups = !keepBackups }, Wire.RequestIdOrNew(requestId));
         return ReadAsync<Erasure>(call, cancellationToken);
     }
 

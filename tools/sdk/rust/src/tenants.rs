@@ -63,7 +63,7 @@ pub struct Tenant {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct ErasureOptions {
-    pub delete_backups: bool,
+    pub keep_backups: bool,
 }
 
 /// What was deleted with a tenant.
@@ -132,7 +132,7 @@ impl Client {
         self.write().resume_tenant(tenant_id)
     }
 
-    /// Erases the tenant's data. This cannot be undone.
+    /// Erases the tenant's data, backups and exports. This cannot be undone.
     pub fn delete_tenant(&self, tenant_id: &str, options: &ErasureOptions) -> Result<Erasure> {
         self.write().delete_tenant(tenant_id, options)
     }
@@ -170,7 +170,7 @@ impl Write<'_> {
 
     /// See [`Client::delete_tenant`].
     pub fn delete_tenant(self, tenant_id: &str, options: &ErasureOptions) -> Result<Erasure> {
-        let body = json!({"tenant_id": tenant_id, "confirm": true, "delete_backups": options.delete_backups});
+        let body = json!({"tenant_id": tenant_id, "confirm": true, "delete_backups": !options.keep_backups});
         self.send(Call::post("/hub/tenant/cleanup", &body)?)?.json()
     }
 }

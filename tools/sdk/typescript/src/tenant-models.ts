@@ -37,7 +37,7 @@ export interface Tenant extends TenantSummary {
 }
 
 export interface ErasureOptions extends WriteOptions {
-  deleteBackups?: boolean;
+  keepBackups?: boolean;
 }
 
 /** What was deleted with a tenant. */

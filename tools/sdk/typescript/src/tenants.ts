@@ -63,9 +63,11 @@ export abstract class TenantMethods {
     await this.send(write("POST", `/hub/tenant/${pathSegment(tenantId)}/resume`, undefined, options.requestId));
   }
 
-  /** Erases the tenant's data. This cannot be undone. */
-  async deleteTenant(tenantId: string, { requestId, ...options }: models.ErasureOptions = {}): Promise<models.Erasure> {
-    const call = write("POST", "/hub/tenant/cleanup", { ...options, tenantId, confirm: true }, requestId);
+  /** Erases the tenant's data, backups and exports. This cannot be undone. */
+  async deleteTenant(tenantId: string, options: models.ErasureOptions = {}): Promise<models.Erasure> {
+    const { requestId, keepBackups, ...others } = options;
+    const body = { ...others, tenantId, confirm: true, deleteBackups: !keepBackups };
+    const call = write("POST", "/hub/tenant/cleanup", body, requestId);
     return read<models.Erasure>(await this.send(call), "receipt");
   }
 

@@ -60,9 +60,9 @@ def resume_tenant(tenant_id: str, *, request_id: str | None = None) -> Plan[None
     yield write_call("POST", f"/hub/tenant/{path_segment(tenant_id)}/resume", None, request_id)
 
 
-def delete_tenant(tenant_id: str, *, delete_backups: bool = False, request_id: str | None = None) -> Plan[Erasure]:
-    """Erases the tenant's data. This cannot be undone."""
-    body = {"tenant_id": tenant_id, "confirm": True, "delete_backups": delete_backups}
+def delete_tenant(tenant_id: str, *, keep_backups: bool = False, request_id: str | None = None) -> Plan[Erasure]:
+    """Erases the tenant's data, backups and exports. This cannot be undone."""
+    body = {"tenant_id": tenant_id, "confirm": True, "delete_backups": not keep_backups}
     response = yield write_call("POST", "/hub/tenant/cleanup", body, request_id)
     return cast(Erasure, response.json())
 

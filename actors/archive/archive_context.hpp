@@ -40,6 +40,7 @@ struct archive_dependencies {
   std::string location;       ///< for operators
   std::int64_t interval_ms, retention_ms;
   bool shares_backups;  ///< backup.shared: the files of tenants' backups outlive the nodes
+  bool is_multi_tenant;
   std::optional<archived_audit_log> audit;
 };
 

@@ -25,11 +25,19 @@ archive_reply<std::optional<archive_ownership::owner_object>> archive_ownership:
 
 archive_ownership::finding archive_ownership::judge(std::optional<owner_object> newest) const {
   const auto claim = with_.registry.claim();
+  // A share that is not mounted looks empty. What went there would be missing from a restore.
+  if (!newest && (with_.registry.archived_index() != 0 || with_.registry.restore()))
+    return {state::unreachable, std::nullopt,
+            failure(ec::conflict, "This cluster's archive is not at " + with_.location +
+                                      "; mount it or correct the settings, or begin a new one there with `wagglectl "
+                                      "archive claim`"),
+            true};
   if (newest && (!claim || (newest->document.token != claim->token && newest->document.token != claim->previous)))
     return {state::foreign, std::move(newest),
             failure(ec::conflict,
-                    "The archive belongs to another cluster, so nothing is archived; restore it with `wagglectl "
-                    "archive restore`, take it over with `wagglectl archive claim`, or configure another location")};
+                    "The archive belongs to another cluster, so nothing is archived. If this one is empty, run "
+                    "`wagglectl archive restore`; else configure another location, or replace that cluster with "
+                    "`wagglectl archive claim`")};
   if (newest && newest->document.timelines.back().number == claim->timeline.number)
     return {state::own, std::move(newest)};
   return {state::unclaimed, std::move(newest),
@@ -102,24 +110,31 @@ archive_reply<void> archive_ownership::write_next(std::optional<owner_object> ne
   co_return result<void>();
 }
 
+archive_reply<void> archive_ownership::begin_anew() {
+  const std::optional<owner_object> none;
+  const auto claim = claim_after(none, newest_time);
+  std::vector<operation> record{record_of(claim)};
+  if (const auto written = co_await with_.write_records(std::move(record)); !written) co_return written;
+  co_return co_await write_next(none, claim);
+}
+
 boost::asio::awaitable<archive_ownership::finding> archive_ownership::tend() {
   auto newest = co_await read_newest();
   if (!newest) co_return remember({state::unreachable, std::nullopt, newest.error()});
   auto found = judge(*newest);
+  if (found.now == state::foreign || found.has_vanished) co_return remember(std::move(found));
   auto claim = with_.registry.claim().value_or(archive_claim());
-  // A share that is not mounted looks empty, and a restore must not take that for its tenants' data.
-  const bool is_needed = with_.registry.pending_count() != 0 || with_.registry.restores_control();
-  if (found.now == state::foreign || (!*newest && is_needed)) co_return remember(std::move(found));
   result<void> done;
-  if (!*newest || (*newest)->document.token == claim.token) {
-    if (*newest)
+  if (!*newest) {
+    done = co_await begin_anew();
+  } else {
+    if ((*newest)->document.token == claim.token) {
       claim.previous = std::exchange(claim.token, new_uuid_v4());
-    else
-      claim = claim_after(*newest, newest_time);
-    std::vector<operation> record{record_of(claim)};
-    done = co_await with_.write_records(std::move(record));
+      std::vector<operation> record{record_of(claim)};
+      done = co_await with_.write_records(std::move(record));
+    }
+    if (done) done = co_await write_next(*newest, claim);
   }
-  if (done) done = co_await write_next(*newest, claim);
   if (!done) co_return remember({state::unreachable, std::nullopt, done.error()});
   co_return co_await check();
 }

@@ -16,7 +16,8 @@ class archive_ownership {
   struct finding {
     state now = state::unknown;
     std::optional<owner_object> newest = {};
-    failure why = {};  ///< unless it is `own`
+    failure why = {};           ///< unless it is `own`
+    bool has_vanished = false;  ///< `unreachable`: this cluster has had an archive, and the location is empty
   };
 
   explicit archive_ownership(const archive_context& with) : with_(with) {}
@@ -33,6 +34,8 @@ class archive_ownership {
   bool is_due() const;
   /// The first half of taking the archive over, to be written to the log. `tend` does the second.
   archive_claim claim_after(const std::optional<owner_object>& newest, std::int64_t from_ms) const;
+  /// Begins an archive at an empty location. For the leader of group 0.
+  archive_reply<void> begin_anew();
 
  private:
   archive_reply<std::optional<owner_object>> read_newest();
@@ -43,7 +46,7 @@ class archive_ownership {
   const archive_context& with_;
   mutable std::mutex lock_;
   finding last_;
-  std::int64_t renew_at_us_ = 0;
+  std::atomic<std::int64_t> renew_at_us_{0};
 };
 
 }  // namespace waggle

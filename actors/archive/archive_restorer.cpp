@@ -3,6 +3,7 @@
 #include "actors/archive/restored_keys.hpp"
 #include "actors/protocol/hub_account_records.hpp"
 #include "base/log.hpp"
+#include "storage/apply/annex.hpp"
 #include "storage/backup/backup_record.hpp"
 #include "storage/backup/cluster_job.hpp"
 
@@ -72,6 +73,17 @@ archive_reply<void> archive_restorer::begin(std::int64_t at_ms) {
   const auto key = co_await keys_.find(control);
   if (!key) co_return key.error();
   if (!*key) co_return damaged_object(control.key_object());
+  if (!with_.is_multi_tenant) {
+    std::string prefix(stream_keys_folder), from_start;
+    const auto streams = co_await with_.list_page(std::move(prefix), std::move(from_start));
+    if (!streams) co_return streams.error();
+    for (const auto& one : streams->objects)
+      if (const auto name = stream_name::parse(std::string_view(one.key).substr(stream_keys_folder.size()));
+          name && !name->stream.owner.is_nil() && !is_annex(name->stream.owner))
+        co_return failure(ec::conflict,
+                          "The archive has tenants, but this cluster is not in multi-tenant mode; start it with the "
+                          "old configuration (hub.enabled, or cluster.enabled and cluster.trust)");
+  }
   const auto claim = ownership_.claim_after(found.newest, at_ms);
   const archive_restore restore{.timeline = claim.timeline.number,
                                 .at_ms = at_ms,

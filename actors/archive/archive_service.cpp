@@ -108,6 +108,10 @@ bool archive_service::holds_tenants() const {
   return with_.registry.pending_count() != 0 || with_.registry.restores_control() || awaits_restore();
 }
 
+bool archive_service::lacks_keys() const {
+  return with_.registry.restores_control() || (awaits_restore() && !with_.registry.restore());
+}
+
 bool archive_service::holds(const tenant_id& tenant) const {
   return is_pending(with_.registry, with_.standings, tenant, with_.node.time.unix_ms());
 }
@@ -210,6 +214,13 @@ archive_reply<void> archive_service::restore(std::optional<tenant_id> failed_ten
 archive_reply<void> archive_service::claim() {
   if (const auto usable = check_usable(); !usable) co_return usable;
   const auto found = co_await ownership_.check();
+  if (found.has_vanished) {
+    if (with_.registry.pending_count() != 0 || with_.registry.restores_control())
+      co_return failure(ec::conflict, "The restore still needs the archive; bring that back first");
+    if (const auto begun = co_await ownership_.begin_anew(); !begun) co_return begun;
+    co_await ownership_.check();
+    co_return result<void>();
+  }
   if (found.now == owner_state::unreachable) co_return found.why;
   if (found.now != owner_state::foreign) co_return result<void>();
   // Its empty control plane would take the place of the archived one.

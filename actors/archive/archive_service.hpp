@@ -22,6 +22,9 @@ class archive_service final : public archive_access {
   bool is_configured() const override { return with_.store != nullptr; }
   boost::asio::awaitable<bool> await_decisions() override;
 
+  /// A key that this cluster does not know may come with a restore.
+  bool lacks_keys() const;
+
   /// As this node sees it.
   struct status {
     std::string_view state;  ///< off, waiting, active, foreign or failing

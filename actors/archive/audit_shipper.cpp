@@ -67,12 +67,18 @@ result<std::string> read_audit_lines(const archived_audit_log& log, audit_cursor
 
 boost::asio::awaitable<void> audit_shipper::run() {
   constexpr std::int64_t rounds_per_upload = 12;
-  const std::chrono::milliseconds period(rounds_per_upload * with_.interval_ms);
-  std::int64_t expired_day = 0;
+  const std::chrono::milliseconds period(with_.interval_ms);
+  std::int64_t expired_day = 0, rounds = 0;
+  auto decided = with_.registry.decision_index();
   for (bool is_last = false; !is_last && !with_.tasks.cancelled();) {
     auto waiting = with_.tasks.wait(wake_, [this] { return is_finishing_.load(); }, period);
     co_await std::move(waiting);
     is_last = is_finishing_;
+    // A decision's record follows it, so it may miss this upload, but not the next.
+    const auto before = std::exchange(decided, with_.registry.decision_index());
+    const bool has_decision = before != decided;
+    if (!is_last && !has_decision && ++rounds < rounds_per_upload) continue;
+    rounds = has_decision ? rounds_per_upload : 0;
     const auto owner = ownership_.own_document();
     if (!owner || with_.registry.restores_control()) continue;
     auto done = co_await upload(owner->timelines.back().began_ms);

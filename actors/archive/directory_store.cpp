@@ -78,6 +78,8 @@ void directory_store::remove_stale_uploads() {
 }
 
 result<bool> directory_store::write(const std::string& key, const std::string& content, bool must_be_new) {
+  if (const auto parent = (root_ / "..").lexically_normal(); !fs::is_directory(parent))
+    return unusable_directory("The directory " + parent.string() + " does not exist");
   const auto path = root_ / key, upload = root_ / uploads_folder / new_uuid_v4();
   for (const auto& folder : {path.parent_path(), upload.parent_path()})
     if (auto made = make_durable_directory(folder); !made) return made.error();

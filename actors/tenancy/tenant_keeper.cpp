@@ -36,7 +36,9 @@ std::string certificate_of(const tenant_id& tenant, const tenant_standing& s, st
   if (shredded) w.member("erase_mode", "crypto_shred");
   if (archive_erased) w.member("archive", *archive_erased ? "erased" : "pending");
   w.member("backups", backups_erased ? "erased" : "kept");
-  w.key("remains").begin_array().value("usage_totals").value("audit_records").value("cluster_backups").end_array().end_object();
+  w.key("remains").begin_array().value("usage_totals").value("audit_records").value("cluster_backups");
+  if (!backups_erased) w.value("backups").value("exports");
+  w.end_array().end_object();
   return text;
 }
 

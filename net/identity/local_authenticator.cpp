@@ -37,6 +37,8 @@ boost::asio::awaitable<result<principal_ptr>> local_authenticator::identify(http
     co_return who;
   }
   auto why = who.error();
+  if (!id.empty() && awaits_keys_() && !identity_.book().find_key(std::string(id)))
+    co_return failure(ec::not_ready, "This cluster waits for its keys to be restored from the archive");
   // Who shows an expired key or token had the right one.
   if (is_guess(why.code) && why.code != ec::auth_key_expired && !request.identified_before) {
     if (wait_s > 0) why = failure(ec::auth_rate_limit);

@@ -15,9 +15,11 @@ class local_authenticator final : public authenticator {
  public:
   using tenant_lookup = std::function<boost::asio::awaitable<result<bool>>(tenant_id)>;
 
-  local_authenticator(local_identity& identity, const settings& config, const clock& time, tenant_lookup exists)
+  local_authenticator(local_identity& identity, const settings& config, const clock& time, tenant_lookup exists,
+                      std::function<bool()> awaits_keys)
       : identity_(identity),
         exists_(std::move(exists)),
+        awaits_keys_(std::move(awaits_keys)),
         cluster_mode_(config.cluster.enabled),
         query_key_(config.auth.allow_query_api_key),
         qdrant_key_(config.qdrant.api_key, qdrant_key_owner()),
@@ -42,6 +44,7 @@ class local_authenticator final : public authenticator {
 
   local_identity& identity_;
   const tenant_lookup exists_;
+  const std::function<bool()> awaits_keys_;  ///< from a restore
   const bool cluster_mode_;
   const bool query_key_;
   const configured_key qdrant_key_;  ///< never set in cluster mode

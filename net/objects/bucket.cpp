@@ -48,16 +48,29 @@ bool is_ip_literal(const std::string& host) {
   boost::asio::ip::make_address(host, error);
   return !error;
 }
+
+auto& requests_to(std::string_view section, metric_registry& metrics) {
+  if (section == "archive.s3")
+    return metrics.family(metric_kind::counter, "waggle_archive_bucket_requests_total", "Requests to the S3 bucket for the archive, by outcome", {"method", "outcome"});
+  if (section == "offload.s3")
+    return metrics.family(metric_kind::counter, "waggle_offload_bucket_requests_total", "Requests to the S3 bucket for offloaded tenants, by outcome", {"method", "outcome"});
+  return metrics.family(metric_kind::counter, "waggle_bucket_requests_total", "Requests to the S3 bucket for backups, by outcome", {"method", "outcome"});
+}
+
+auto& bytes_sent_to(std::string_view section, metric_registry& metrics) {
+  if (section == "archive.s3") return metrics.counter("waggle_archive_bucket_sent_bytes_total", "Bytes uploaded to the S3 bucket for the archive");
+  if (section == "offload.s3") return metrics.counter("waggle_offload_bucket_sent_bytes_total", "Bytes uploaded to the S3 bucket for offloaded tenants");
+  return metrics.counter("waggle_bucket_sent_bytes_total", "Bytes uploaded to the S3 bucket for backups");
+}
 }  // namespace
 
 struct bucket::purpose {
-  std::string_view section, name, metrics, component;
+  std::string_view section, name, component;
 };
 
 const bucket::purpose& bucket::purpose_of(const bucket_settings& config) {
-  static constexpr purpose all[] = {{"backup.s3", "backups", "waggle_bucket", "backups"},
-                                    {"offload.s3", "offloaded tenants", "waggle_offload_bucket", "offload"},
-                                    {"archive.s3", "the archive", "waggle_archive_bucket", "archive"}};
+  static constexpr purpose all[] = {
+      {"backup.s3", "backups", "backups"}, {"offload.s3", "offloaded tenants", "offload"}, {"archive.s3", "the archive", "archive"}};
   return *std::ranges::find(all, config.section, &purpose::section);
 }
 
@@ -66,9 +79,8 @@ bucket::bucket(runtime& rt, const bucket_settings& config, const clock& time, me
       purpose_(purpose_of(config)),
       rt_(rt),
       time_(time),
-      requests_(metrics.family(metric_kind::counter, std::string(purpose_.metrics) + "_requests_total",
-                               "Requests to the S3 bucket for " + std::string(purpose_.name) + ", by outcome", {"method", "outcome"})),
-      sent_(metrics.counter(std::string(purpose_.metrics) + "_sent_bytes_total", "Bytes uploaded to the S3 bucket for " + std::string(purpose_.name))) {}
+      requests_(requests_to(config.section, metrics)),
+      sent_(bytes_sent_to(config.section, metrics)) {}
 
 failure bucket::no_answer(std::string why) const {
   failure out(ec::not_ready, "The S3 bucket for " + std::string(purpose_.name) + " is unreachable or returned an error; see the node's log and check " + config_.section);

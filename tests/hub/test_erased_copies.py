@@ -22,7 +22,7 @@ def test_the_certificate_says_what_became_of_backups_and_exports(world, flags, o
     words = ["--output", "json", "tenant", "cleanup", world.users["acme"], "--yes", *flags]
     certificate = json.loads(json.loads(wagglectl(world.node, operator["key"], *words).stdout)["certificate"])
     assert certificate["backups"] == outcome
-    assert "cluster_backups" in certificate["remains"]
+    assert ("exports" in certificate["remains"]) == (outcome == "kept")
     for name, is_kept in (("acme", outcome == "kept"), ("birch", True)):
         assert (world.node.data_dir / "_node" / "exports" / world.users[name]).exists() == is_kept
         assert bool(world.client(name).ok("GET", "/hub/backups")["backups"]) == is_kept

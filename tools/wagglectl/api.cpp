@@ -1,5 +1,7 @@
 #include "tools/wagglectl/api.hpp"
 
+#include <ostream>
+
 #include "tools/wagglectl/json_access.hpp"
 
 namespace waggle::ctl {
@@ -75,6 +77,8 @@ outcome<json_value> node_api::call(const http_request& request) & {
   auto response = client_.send(request);
   if (!response) return response.error();
   if (response->status < 200 || response->status > 299) return failure_of(*response);
+  if (response->missed_archive && warnings_ != nullptr)
+    *warnings_ << "warning: this is in effect, but not in the archive yet, so a restore would undo it; see `wagglectl archive status`\n";
   auto root = parser_.parse(response->body);
   if (!root)
     return command_failure(exit_code::failed, "The answer of " + where().text() + " is not JSON",

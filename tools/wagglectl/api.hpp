@@ -1,6 +1,7 @@
 #pragma once
 // The node's answers as commands see them: JSON in, exit codes out (contract README §7, cluster.md §6). One thread at a
 // time.
+#include <iosfwd>
 #include <string>
 
 #include "base/json.hpp"
@@ -15,7 +16,7 @@ std::string error_code_of(const http_response& response);
 
 class node_api {
  public:
-  explicit node_api(http_client client) : client_(std::move(client)) {}
+  explicit node_api(http_client client, std::ostream* warnings = nullptr) : client_(std::move(client)), warnings_(warnings) {}
 
   /// A 2xx answer's JSON. It is valid until the next call, and lives in this object, which is therefore no temporary.
   outcome<json_value> get(const std::string& target) &;
@@ -29,6 +30,7 @@ class node_api {
 
  private:
   http_client client_;
+  std::ostream* warnings_;
   json_parser parser_;
 };
 

@@ -51,7 +51,8 @@ void print_archive(command_context& context, json_value status) {
   if (status["problem"].is_string())
     pairs.emplace_back("problem", printable(std::string(text_of(status["problem"])), 1000));
   if (const auto restore = status["restore"]; restore.is_object()) {
-    pairs.emplace_back("restored to", restore["at"].is_string() ? shown(restore["at"]) : "the newest state");
+    pairs.emplace_back("restored to", restore["at"].is_string() ? "the last uploads before " + shown(restore["at"])
+                                                                : "the newest state");
     pairs.emplace_back(
         "restore", is_restoring(status) ? "running, " + shown(restore["tenants_left"]) + " tenants left" : "finished");
   }
@@ -129,7 +130,8 @@ outcome<exit_code> archive_commands::restore(command_context& context) const {
 }
 
 outcome<exit_code> archive_commands::claim(command_context& context) const {
-  const auto* stake = "Take the archive over, so that the cluster that writes to it now stops archiving";
+  const auto* stake =
+      "Make this cluster's data the newest state of the archive, and stop any other cluster that writes to it";
   if (auto agreed = confirm(context.io, stake, context.global.yes); !agreed) return agreed.error();
   auto api = context.api();
   const auto status = api.post(std::string(archive_route) + "/claim", "");
@@ -173,6 +175,7 @@ outcome<exit_code> archive_commands::save_audit(command_context& context) const 
     json_writer(out).begin_object().member("directories", std::vector(logs.begin(), logs.end())).end_object();
     context.io.out << out << '\n';
   } else {
+    if (logs.empty()) context.io.err << "note: the archive has no audit log of these days yet\n";
     for (const auto& log : logs) context.io.out << printable(log, 4096) << '\n';
   }
   if (damaged == 0) return exit_code::ok;

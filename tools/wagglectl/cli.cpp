@@ -89,7 +89,7 @@ struct command_line {
   CLI::App* tenant_show = nullptr;
   CLI::App* tenant_quota = nullptr;
   CLI::App* tenant_cleanup = nullptr;
-  bool delete_backups = true;
+  bool keep_backups = false;
   std::vector<CLI::App*> tenant_acts;
   std::optional<tenant_billing_commands> tenant_billing;
   std::optional<tenant_copy_commands> tenant_copies;
@@ -305,7 +305,8 @@ struct command_line {
     tenant_list = tenant->add_subcommand("list", "List tenants and their usage");
     tenant_show = tenant->add_subcommand("show", "Describe a tenant");
     tenant_cleanup = tenant->add_subcommand("cleanup", "Erase a tenant and its data");
-    tenant_cleanup->add_flag("--delete-backups,!--keep-backups", delete_backups, "Delete the tenant's backups and exports (the default), or keep them");
+    auto* keep = tenant_cleanup->add_flag("--keep-backups", keep_backups, "Keep the tenant's backups and exports");
+    tenant_cleanup->add_flag("--delete-backups")->description("Delete them, which is the default")->excludes(keep);
     for (auto* command : {tenant_show, tenant_cleanup}) command->add_option("tenant", tenant_id, "Name or UUID of the tenant")->required();
     const std::pair<const char*, const char*> acts[] = {{"suspend", "Reject a tenant's requests and keep its data"},
                                                         {"resume", "End a tenant's suspension"},
@@ -447,7 +448,7 @@ outcome<exit_code> dispatch(command_line& line, console& io, const environment& 
   if (line.tenant_list->parsed()) return run_tenant_list(*context);
   if (line.tenant_show->parsed()) return run_tenant_show(*context, line.tenant_id);
   if (line.tenant_quota->parsed()) return run_tenant_quota(*context, line.quota);
-  if (line.tenant_cleanup->parsed()) return run_tenant_cleanup(*context, line.tenant_id, line.delete_backups);
+  if (line.tenant_cleanup->parsed()) return run_tenant_cleanup(*context, line.tenant_id, !line.keep_backups);
   if (line.tenant_names->parsed()) return line.tenant_names->run(*context);
   if (line.tenant_billing->parsed()) return line.tenant_billing->run(*context);
   if (line.tenant_copies->parsed()) return line.tenant_copies->run(*context);

@@ -15,7 +15,7 @@ struct command_context {
   global_options global;
   endpoint where;
   client_options client;
-  node_api api() const { return node_api(http_client(where, client)); }
+  node_api api() const { return node_api(http_client(where, client), &io.err); }
   bool json() const { return global.output == output_form::json; }
 };
 

@@ -45,6 +45,7 @@ class http_client::connection {
     out.status = reply->status;
     out.body = std::move(reply->body);
     out.mcp_session = find_header(reply->headers, "Mcp-Session-Id");
+    out.missed_archive = find_header(reply->headers, "X-Waggle-Archived") == "false";
     out.date_unix_seconds = parse_http_date(find_header(reply->headers, "Date"));
     out.retry_after_seconds =
         parse_retry_after(find_header(reply->headers, "Retry-After"), out.date_unix_seconds.value_or(std::time(nullptr)));

@@ -40,6 +40,7 @@ struct http_response {
   std::optional<int> retry_after_seconds;
   std::optional<std::int64_t> date_unix_seconds;
   std::string mcp_session;  ///< Mcp-Session-Id; "" = none
+  bool missed_archive = false;  ///< X-Waggle-Archived: false
 };
 
 inline constexpr std::size_t response_bytes_max = 256u << 20;

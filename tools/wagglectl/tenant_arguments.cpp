@@ -89,7 +89,7 @@ outcome<std::string> id_of_tenant_named(command_context& context, const std::str
   if (ids.size() == 1) return ids.front();
   if (ids.empty())
     return command_failure(exit_code::not_found, "No tenant is named '" + printable(name) + "' (TENANT_NOT_FOUND)",
-                           "compare it with `wagglectl tenant list`");
+                           "compare it with `wagglectl tenant list`; an erased tenant has only its UUID");
   return command_failure(exit_code::conflict, "Several tenants are named '" + printable(name) + "'",
                          "use a UUID from `wagglectl tenant list`, and rename one of them");
 }

@@ -138,7 +138,7 @@ outcome<exit_code> run_tenant_quota(command_context& context, const tenant_quota
 
 outcome<exit_code> run_tenant_cleanup(command_context& context, const std::string& tenant, bool delete_backups) {
   const auto stake = "tenant " + printable(tenant) + " and all its data, including its usage by day" + (delete_backups ? ", its backups and its exports" : "");
-  context.io.err << "note: only the usage totals remain; save the days first with `wagglectl --output csv usage --tenant "
+  context.io.err << "note: of its usage, only the totals remain; save the days first with `wagglectl --output csv usage --tenant "
                  << printable(tenant) << " --from DAY`\n";
   if (context.global.dry_run) {
     context.io.out << "would erase " << stake << '\n';

@@ -68,7 +68,9 @@ hub_detector& node::open_detector() {
 result<void> node::open_door() {
   std::unique_ptr<local_authenticator> local;
   const auto exists = [this](tenant_id tenant) { return local_tenant_exists(known_, *data_->roll, accounts_, tenant); };
-  if (access_->identity) local = std::make_unique<local_authenticator>(*access_->identity, config_, clock_, exists);
+  const auto awaits_keys = [this] { return tenancy_->archive->lacks_keys(); };
+  if (access_->identity)
+    local = std::make_unique<local_authenticator>(*access_->identity, config_, clock_, exists, awaits_keys);
   if (!config_.hub.enabled) {
     if (local)
       access_->door = std::move(local);

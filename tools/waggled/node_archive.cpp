@@ -17,10 +17,10 @@ result<void> node::open_archive() {
   std::optional<archived_audit_log> audit;
   if (const auto* log = access_->log.get())
     audit = {config_.audit.dir, config_.audit.retain_days, [log] { return log->last(); }};
-  tenancy_->archive = std::make_unique<archive_service>(
-      archive_dependencies{*services_, *data_->entries, *data_->records, *data_->roll, known_.standings, known_.archive,
-                           *data_->jobs, metrics_, tenancy_->archive_store.get(), std::move(location),
-                           config.interval_ms, config.retention_ms, config_.backup.shared, std::move(audit)});
+  tenancy_->archive = std::make_unique<archive_service>(archive_dependencies{
+      *services_, *data_->entries, *data_->records, *data_->roll, known_.standings, known_.archive, *data_->jobs,
+      metrics_, tenancy_->archive_store.get(), std::move(location), config.interval_ms, config.retention_ms,
+      config_.backup.shared, config_.cluster.enabled, std::move(audit)});
   auto* archive = tenancy_->archive.get();
   state_.archive = archive;
   state_.archive_fault = [archive] { return archive->fault(); };

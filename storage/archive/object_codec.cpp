@@ -90,7 +90,7 @@ result<secret_key> unwrap_stream_key(std::string_view object, const backup_keys*
   }
   const auto body = checked_body(bytes);
   if (!body || body->size() != secret_key::size) return failure(ec::backup_corrupt);
-  const secret_key key(*body);
+  secret_key key(*body);
   wipe(bytes);
   return key;
 }

@@ -145,7 +145,7 @@ result<std::string> stream_snapshot::next_chunk(std::size_t bytes_max) {
 
 result<void> apply_chunk(kv_store& scratch, const tenant_id& owner, std::string_view changes) {
   kv_batch batch;
-  const auto add = [&batch](kv_batch::op what, kv_family family, const std::string& key, const std::string& second) {
+  const auto add = [&batch](kv_batch::op what, kv_family family, std::string&& key, std::string&& second) {
     switch (what) {
       case kv_batch::op::put: return batch.put(family, key, second);
       case kv_batch::op::erase: return batch.erase(family, key);

@@ -102,7 +102,7 @@ def test_a_backend_creates_no_tenant_by_acting_for_it(tenants):
     acting = {id: tenants.client(key, **{"x-hivehub-user-id": id}) for id in (erased, typo, with_key, with_data)}
     put(acting[erased], "a")
     acting[erased].ok("POST", "/hub/backups", {"name": "last"})
-    erase(operator, erased)
+    operator.ok("POST", "/hub/tenant/cleanup", {"tenant_id": erased, "confirm": True, "delete_backups": False})
     for tenant in (erased, typo):
         for answer in (
             put(acting[tenant], "a"),

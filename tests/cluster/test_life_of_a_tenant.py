@@ -85,7 +85,7 @@ def test_it_comes_back_as_it_was(company, hub, make_node, nodes, seed, how):
         finally:
             saved.set()
         writer.result()
-        erased = while_its_node_is_killed(world.service, "POST", "/hub/tenant/cleanup", {"tenant_id": user, "confirm": True}, "erase")
+        erased = while_its_node_is_killed(world.service, "POST", "/hub/tenant/cleanup", {"tenant_id": user, "confirm": True, "delete_backups": False}, "erase")
         assert erased["vectors_deleted"] == len(states[-1]) and '"generation":1,' in erased["certificate"]
         assert insist(acme, "GET", "/collections")["total"] == 0
         restore = acme, "POST", "/hub/backups/restore", {"backup_id": made["id"], "overwrite": True}

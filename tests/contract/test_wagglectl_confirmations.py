@@ -31,10 +31,10 @@ READS = names("""accounts list, audit tail, audit verify, backup jobs, backup li
     collections list, collections lost,
     collections show, collections snapshots, completion, doctor, graph stats, hub keys list, hub keys show, keys list,
     members, migrate scan, migrate status, query, shards, status, tenancy decrypt, tenant list, tenant show,
-    tenant tiers, upgrade status, usage, version""")
+    tenant tiers, upgrade status, usage, version, archive audit, archive status""")
 ADDS = names("""add-groups, backup consolidate, backup create, backup drill, backup upload, cluster backup create,
     cluster restore, collections create, hub keys create, init, join, keys create, migrate execute, migrate plan,
-    collections fork, collections restore, tenant create, tenant export, token create""")
+    collections fork, collections restore, tenant create, tenant export, token create, archive restore""")
 KEEPS_THE_DATA = names("""backup job, backup schedule, cluster backup cancel, compact, drain, failover, keys rotate,
     move, rebalance, resync, scrub, tenancy convert, tenancy encrypt, tenancy rotate-key, tenant hibernate,
     tenant ip-lists, tenant offload, tenant onload, tenant project, tenant quota, tenant rename, tenant resume,
@@ -45,6 +45,7 @@ HARMLESS = READS | ADDS | KEEPS_THE_DATA | WRITES_WHAT_ITS_INPUT_SAYS
 # With the arguments that make them lose something.
 ASKS = {
     "accounts settle": "key k --remove",
+    "archive claim": "",
     "backup delete": ID,
     "backup download": f"{ID} present",
     "backup restore": f"{ID} --overwrite",

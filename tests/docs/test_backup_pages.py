@@ -77,6 +77,16 @@ def test_s3(shell):
         wait_until(lambda: backups(shell)["daily"]["remote"] == "stored")
 
 
+def test_the_archive_in_a_bucket(shell):
+    with S3Server() as s3:
+        ours = {"https://s3.example.com": f"http://127.0.0.1:{s3.port}", "eu-central-1": REGION, "backups": BUCKET}
+        shell.write("config.yml", block("disaster-recovery", "s3:"), replace=ours)
+        shell.run(f"export AWS_ACCESS_KEY_ID={KEY_ID} AWS_SECRET_ACCESS_KEY={SECRET}")
+        start_node(shell)
+        wait_until(lambda: "production/archive/streams/control" in s3.objects)
+        assert "active" in shell.run("wagglectl archive status").of("wagglectl archive status")
+
+
 def test_disaster_recovery(shell):
     assert "docs" in shell.run(block("disaster-recovery", "start old"), fails=["kill -9"]).of("wagglectl collections")
     shell.run("wait $!; export WAGGLE_ENDPOINT=http://127.0.0.1:15002; mv new data; mkdir /mnt/")

@@ -36,6 +36,6 @@ def test_an_erasure_removes_them_even_if_it_keeps_backups(world):
     fill(acme)
     backup = create(acme)
     assert len(list(world.node.data_dir.rglob("*.wgb"))) == 1
-    world.service().ok("POST", "/hub/tenant/cleanup", {"tenant_id": user, "confirm": True})
+    world.service().ok("POST", "/hub/tenant/cleanup", {"tenant_id": user, "confirm": True, "delete_backups": False})
     assert [one["id"] for one in world.service().ok("GET", f"/hub/backups?user_id={user}")["backups"]] == [backup["id"]]
     assert not list(world.node.data_dir.rglob("*.wgb"))

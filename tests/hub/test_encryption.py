@@ -215,7 +215,7 @@ def test_erasure_destroys_the_key_first(place, tmp_path):
     key, seen = at.home("acme") / "data.key", tmp_path / "the same file"
     os.link(key, seen)  # what is written to it is seen here, too
     wrapped = key.read_bytes()
-    told = at.world.service().ok("POST", "/hub/tenant/cleanup", {"tenant_id": at.world.users["acme"], "confirm": True, "mode": "crypto_shred"})
+    told = at.world.service().ok("POST", "/hub/tenant/cleanup", {"tenant_id": at.world.users["acme"], "confirm": True, "mode": "crypto_shred", "delete_backups": False})
     assert told["erase_mode"] == "crypto_shred" and told["vectors_deleted"] == 301
     assert len(seen.read_bytes()) == len(wrapped) and wrapped[20:60] not in seen.read_bytes()
     assert not at.home("acme").exists()

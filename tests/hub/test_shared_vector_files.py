@@ -34,7 +34,8 @@ def test_encrypted_vectors_are_stored_once_and_erased(start_world, tmp_path):
     check(world.client("acme"), rows)
     assert at.node.logged("damaged vectors were recovered from parity")
     backup = world.client("acme").ok("POST", "/hub/backups", {"name": "daily", "format": "native"})["backup"]
-    world.service().ok("POST", "/hub/tenant/cleanup", {"tenant_id": world.users["acme"], "confirm": True})
+    erasure = {"tenant_id": world.users["acme"], "confirm": True, "delete_backups": False}
+    world.service().ok("POST", "/hub/tenant/cleanup", erasure)
     Cluster.wait_until(lambda: not list(at.data_dir.glob("*/kv/shard-*")) and not at.home("acme").exists())
     world.client("acme").ok("POST", "/hub/backups/restore", {"backup_id": backup["id"]})
     check(world.client("acme"), rows)
@@ -47,7 +48,8 @@ def test_erasure_leaves_no_file_and_a_backup_has_the_vectors(start_world, tmp_pa
     wait_until_shared(world.node)
     backup = world.client("acme").ok("POST", "/hub/backups", {"name": "daily", "format": "native"})["backup"]
     assert links(world.node)[0] in files_with(world.node, rows[7])
-    world.service().ok("POST", "/hub/tenant/cleanup", {"tenant_id": world.users["acme"], "confirm": True})
+    erasure = {"tenant_id": world.users["acme"], "confirm": True, "delete_backups": False}
+    world.service().ok("POST", "/hub/tenant/cleanup", erasure)
     Cluster.wait_until(lambda: not links(world.node))
     assert files_with(world.node, rows[7]) == []
     assert not list(world.node.data_dir.glob("*/kv/*.parity"))

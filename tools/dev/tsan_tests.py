@@ -1,6 +1,14 @@
 """The black-box tests that run against a node built with ThreadSanitizer."""
 
-FOLDERS = ("tests/archive", "tests/cluster", "tests/backups", "tests/faults", "tests/graph", "tests/hub", "tests/offload")
+FOLDERS = (
+    "tests/archive",
+    "tests/cluster",
+    "tests/backups",
+    "tests/faults",
+    "tests/graph",
+    "tests/hub",
+    "tests/offload",
+)
 
 # The instrumented node is too slow for these. Every check runs them against the release build.
 NEED_RELEASE_SPEED = (

@@ -64,7 +64,7 @@ outcome<json_value> await_restore(command_context& context, node_api& api) {
   constexpr std::chrono::seconds patience{60};
   std::string told;
   for (auto heard = std::chrono::steady_clock::now();; std::this_thread::sleep_for(std::chrono::milliseconds(200))) {
-    const auto status = api.get(archive_route);
+    auto status = api.get(archive_route);
     if (!status && std::chrono::steady_clock::now() - heard > patience) return status.error();
     if (!status) continue;
     heard = std::chrono::steady_clock::now();

@@ -18,7 +18,7 @@ struct archived_world : machine_world {
   using machine_world::machine_world;
   const archive_stream stream{owner(1)};
 
-  ec step(archive_step what) { return one(entry(stream.owner, {}, encode_archive_step(what))).code; }
+  ec step(const archive_step& what) { return one(entry(stream.owner, {}, encode_archive_step(what))).code; }
   stream_snapshot snapshot() { return *stream_snapshot::take(kv(), stream, {}, machine().applied(), system_clock()); }
   archive_mark mark() { return snapshot().mark().value_or(archive_mark()); }
   std::uint64_t journal_bytes() {
@@ -116,7 +116,7 @@ TEST_CASE("archive: a journal that is read in slices loses no change") {
 
 TEST_CASE("archive: replicas that cut their batches differently have one digest") {
   archived_world a, b;
-  std::mt19937 chance(3);
+  std::mt19937 chance(3);  // NOLINT(bugprone-random-generator-seed): the test is repeatable
   std::vector<log_entry> entries{entry(a.stream.owner, {}, encode_archive_step({step_kind::begin, false, {7}}))};
   for (int n = 0; n < 100; ++n) entries.push_back(random_write(chance, a.stream.owner));
   for (const auto& each : entries) a.one(each);

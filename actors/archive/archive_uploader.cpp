@@ -144,8 +144,7 @@ archive_reply<void> archive_uploader::sweep(group_id group) {
 
 void archive_uploader::forget_idle() {
   const auto idle_since_us = with_.node.time.steady_us() - 1000 * with_.checkpoint_interval_ms;
-  std::erase_if(streams_, [&](auto& one) {
-    auto& [stream, state] = one;
+  const auto is_done = [&](const archive_stream& stream, tracked_stream& state) {
     if (state.is_busy) return false;
     if (with_.leads(stream)) return state.changed_us == 0 && state.first_batch == 0 && state.used_us < idle_since_us;
     // A tenant that has moved needs its parts in this group's batches until its new leader has a checkpoint.
@@ -153,7 +152,9 @@ void archive_uploader::forget_idle() {
     state.changed_us = 0;
     state.is_inherited = state.wants_checkpoint = false;
     return state.first_batch == 0 || state.used_us < idle_since_us;
-  });
+  };
+  for (auto it = streams_.begin(); it != streams_.end();)
+    it = is_done(it->first, it->second) ? streams_.erase(it) : std::next(it);
 }
 
 bool archive_uploader::is_checkpoint_due(const archive_stream& stream, const tracked_stream& state) const {

@@ -14,6 +14,8 @@ def test_followers_and_a_new_member_use_the_leaders_segment(make_cluster):
     docs.set({"tag": "second"})
     cluster.add(cluster.token())
     Cluster.wait_until(lambda: len(cluster.voters()) == 3)
+    # A read before its first poll would have the new member build for itself (ADR 0065).
+    Cluster.wait_until(lambda: all(map(segment_files, cluster.alive())))
 
     def has_kept_the_rows(node):
         answer = node.client(headers=EVENTUAL).post("/qdrant/collections/docs/facet", {"key": "tag"})

@@ -186,6 +186,10 @@ archive_service::status archive_service::describe() const {
   } else if (found.now == owner_state::own) {
     now.problem = with_.registry.restores_control() ? restorer_.problem() : uploader_.problem();
     now.state = now.problem.empty() ? "active" : "failing";
+    if (now.problem.empty() && uploader_.is_catching_up()) {
+      now.state = "waiting";
+      now.problem = "The node is uploading the changes that it has taken over";
+    }
   } else {
     now.problem = found.why.log_text.empty() ? found.why.message : found.why.log_text;
     now.state = found.now == owner_state::foreign       ? "foreign"

@@ -350,9 +350,20 @@ void archive_uploader::publish_age() {
   for (const auto& [stream, state] : streams_)
     for (const auto since_us : {state.changed_us, state.taken_us})
       if (since_us != 0 && (oldest_us == 0 || since_us < oldest_us)) oldest_us = since_us;
+  std::uint64_t swept = 0;
+  for (const auto& [id, group] : groups_) swept += std::get<0>(group.swept_in) + std::get<1>(group.swept_in);
+  const bool has_inherited = std::ranges::any_of(streams_, [](const auto& one) { return one.second.is_inherited; });
+  caught_up_in_ = has_inherited ? 0 : swept;
   archived_until_us_ = oldest_us == 0 ? noted_us_ : oldest_us;
   const std::lock_guard guard(lock_);
   if (oldest_us == 0 || oldest_us > failed_us_) problem_.clear();
+}
+
+bool archive_uploader::is_catching_up() const {
+  std::uint64_t led = 0;
+  for (const auto& one : with_.groups)
+    if (with_.groups.leads(one)) led += one.status->term + with_.registry.timeline();
+  return led != caught_up_in_;
 }
 
 double archive_uploader::age_seconds() const {

@@ -22,6 +22,8 @@ class archive_uploader {
 
   /// Any thread. The archive has all changes of this node's streams that are older.
   double age_seconds() const;
+  /// As a new leader, or on a new timeline, it has changes of an unknown age to find or upload. Any thread.
+  bool is_catching_up() const;
   /// Begins a round, and blocks until the archive has all changes so far, or for `patience`. Not on a worker.
   void flush(wait_time patience);
   /// Any thread. "" unless the last attempt at some stream has failed.
@@ -87,6 +89,8 @@ class archive_uploader {
   std::uint64_t noted_control_ = 0, hurried_decision_ = 0;
   counter_cell& failures_;
   std::atomic<std::int64_t> archived_until_us_{0};  ///< 0: no round has begun
+  /// The sum of term and timeline of each group that it has swept; 0 while what it found there waits.
+  std::atomic<std::uint64_t> caught_up_in_{0};
   std::atomic<bool> is_flushing_{false};
   mutable std::mutex lock_;
   std::string problem_;

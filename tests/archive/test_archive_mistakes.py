@@ -39,7 +39,7 @@ def test_a_claim_begins_an_archive_at_another_location(world, tmp_path):
     world.settings["archive.dir"] = world.node.settings["archive.dir"] = tmp_path / "other"
     world.node.restart()
     Cluster.wait_until(lambda: "archive claim" in (world.status()["problem"] or ""))
-    assert world.operator().ok("POST", "/cluster/archive/claim")["state"] == "active"
+    world.operator().ok("POST", "/cluster/archive/claim")
     world.archived()
     world.lose_and_restore()
     tenant.check()

@@ -1,6 +1,7 @@
 """Who owns the archive, what it costs, and what happens when it fails or loses objects."""
 
 import shutil
+import threading
 import time
 
 import pytest
@@ -157,6 +158,26 @@ def test_writes_go_on_during_an_outage_and_the_age_shows_it(start_world, mock_bu
     world.lose_and_restore()
     tenant.check()
     younger.check()
+
+
+def test_a_new_leader_is_not_active_before_it_has_uploaded_what_it_took_over(start_world, mock_bucket):
+    world = start_world(bucket=mock_bucket)
+    tenant = world.tenant()
+    world.archived()
+    go_on, is_held = threading.Event(), threading.Event()
+    mock_bucket.fault = "error"
+    tenant.write([30])
+    world.node.kill9()
+    mock_bucket.before = lambda method, path: method != "PUT" or tenant.id not in path or is_held.set() or go_on.wait()
+    mock_bucket.fault = None
+    world.nodes[0].start()
+    Cluster.wait_until(is_held.is_set)
+    state = world.status()["state"]
+    go_on.set()
+    assert state == "waiting"
+    world.archived()
+    world.lose_and_restore()
+    tenant.check()
 
 
 def test_writes_without_the_archives_settings_are_not_lost(world):

@@ -83,8 +83,8 @@ def test_the_archive_in_a_bucket(shell):
         shell.write("config.yml", block("disaster-recovery", "s3:"), replace=ours)
         shell.run(f"export AWS_ACCESS_KEY_ID={KEY_ID} AWS_SECRET_ACCESS_KEY={SECRET}")
         start_node(shell)
-        wait_until(lambda: "production/archive/streams/control" in s3.objects)
-        assert "active" in shell.run("wagglectl archive status").of("wagglectl archive status")
+        wait_until(lambda: "active" in shell.run("wagglectl archive status").of("wagglectl archive status"))
+        assert "production/archive/streams/control" in s3.objects
 
 
 def test_disaster_recovery(shell):

@@ -112,7 +112,10 @@ archive_reply<void> archive_ownership::write_next(std::optional<owner_object> ne
 
 archive_reply<void> archive_ownership::begin_anew() {
   const std::optional<owner_object> none;
-  const auto claim = claim_after(none, newest_time);
+  auto claim = claim_after(none, newest_time);
+  // An earlier leader's first owner object may still arrive, and must not look like another cluster's.
+  if (const auto before = with_.registry.claim(); before && with_.registry.archived_index() == 0)
+    claim.token = before->token;
   std::vector<operation> record{record_of(claim)};
   if (const auto written = co_await with_.write_records(std::move(record)); !written) co_return written;
   co_return co_await write_next(none, claim);

@@ -180,6 +180,31 @@ def test_a_new_leader_is_not_active_before_it_has_uploaded_what_it_took_over(sta
     tenant.check()
 
 
+def test_a_first_owner_object_that_arrives_late_does_not_fence_its_cluster(start_world, mock_bucket):
+    held, go_on, arrived = [], threading.Event(), threading.Event()
+
+    def reorder(method, path):
+        if method == "PUT" and "/owner/" in path:
+            held.append(path)
+            if len(held) == 1:
+                go_on.wait()
+            else:
+                go_on.set()
+                arrived.wait()
+
+    mock_bucket.before = reorder
+    world = start_world(bucket=mock_bucket)
+    Cluster.wait_until(lambda: held)
+    world.node.kill9()
+    world.nodes[0].start()
+    Cluster.wait_until(lambda: mock_bucket.server.objects)
+    arrived.set()
+    tenant = world.tenant()
+    world.archived()
+    world.lose_and_restore()
+    tenant.check()
+
+
 def test_writes_without_the_archives_settings_are_not_lost(world):
     tenant = world.tenant()
     world.archived()

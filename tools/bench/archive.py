@@ -75,7 +75,7 @@ def compare_cpu(clusters: list[list[Any]], work: Callable[[], None]) -> str:
     work()
     time.sleep(10)  # for the indexes
     wait_until_archived(clusters[0])
-    archived, plain = (now - then for now, then in zip(spent(), before, strict=True))
+    archived, plain = (end - start for end, start in zip(spent(), before, strict=True))
     return f"{plain:.1f} + {100 * (archived / plain - 1):.0f} %"
 
 

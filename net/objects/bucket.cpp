@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <boost/asio/ip/address.hpp>
-#include <pugixml.hpp>
 #include <random>
 
 #include "actors/runtime/async_event.hpp"
@@ -12,6 +11,7 @@
 #include "base/url.hpp"
 #include "net/http/content_md5.hpp"
 #include "net/objects/request_signature.hpp"
+#include "net/objects/xml_answer.hpp"
 
 namespace waggle {
 namespace {
@@ -21,13 +21,6 @@ constexpr int timeout_ms = 300'000;  ///< of one part on a slow line
 constexpr int control_timeout_ms = 30'000;  ///< of a request that transfers no data
 constexpr std::size_t plain_answer_bytes_max = 1u << 20;
 constexpr std::size_t parts_max = 10'000;  ///< the protocol's
-
-/// Empty if the body is no XML.
-pugi::xml_document xml_of(std::string_view body) {
-  pugi::xml_document document;
-  document.load_buffer(body.data(), body.size());
-  return document;
-}
 
 /// Full jitter: many nodes that lost the same service don't come back at the same time.
 std::chrono::milliseconds pause_before(int attempt) {
@@ -190,45 +183,6 @@ bucket::reply<bool> bucket::create(std::string key, std::string content) {
   if (!done) co_return done.error();
   if (done->status == 404) co_return no_answer("there is no such bucket");
   co_return done->status != 412;
-}
-
-bucket::reply<object_store::listing> bucket::list(std::string prefix, std::string after) {
-  question what{"GET", "", {{"list-type", "2"}, {"prefix", std::move(prefix)}}};
-  if (!after.empty()) what.query.emplace_back("start-after", std::move(after));
-  const auto answer = co_await ask(std::move(what));
-  if (!answer) co_return answer.error();
-  const auto xml = xml_of(answer->body);
-  const auto page = xml.child("ListBucketResult");
-  if (!page) co_return no_answer("the list of objects is unreadable: status " + std::to_string(answer->status));
-  listing found{{}, page.child("IsTruncated").text().as_bool()};
-  for (const auto one : page.children("Contents")) found.objects.push_back({one.child_value("Key"), one.child("Size").text().as_ullong()});
-  co_return found;
-}
-
-bucket::reply<void> bucket::remove_small(std::string key) {
-  question what{"DELETE", std::move(key)};
-  const auto done = co_await ask(std::move(what));
-  if (!done) co_return done.error();
-  co_return result<void>();
-}
-
-bucket::reply<void> bucket::destroy(std::string key) {
-  question plain{"DELETE", key};
-  const auto deleted = co_await ask(std::move(plain));
-  if (!deleted) co_return deleted.error();
-  if (find_header(deleted->headers, "x-amz-delete-marker") != "true") co_return result<void>();
-  question versions{"GET", "", {{"versions", ""}, {"prefix", key}}};
-  const auto answer = co_await ask(std::move(versions));
-  if (!answer) co_return answer.error();
-  const auto xml = xml_of(answer->body);
-  const auto page = xml.child("ListVersionsResult");
-  if (!page) co_return no_answer("the list of versions is unreadable: status " + std::to_string(answer->status));
-  for (const auto one : page.children()) {
-    if (one.child_value("Key") != key) continue;
-    question what{"DELETE", key, {{"versionId", one.child_value("VersionId")}}};
-    if (const auto done = co_await ask(std::move(what)); !done) co_return done.error();
-  }
-  co_return result<void>();
 }
 
 bucket::reply<void> bucket::put(std::string key, std::uint64_t bytes, source from, const std::atomic<bool>& stop) {

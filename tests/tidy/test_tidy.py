@@ -101,7 +101,7 @@ DOORS = {
     r"unicode/": ["storage/text/", "tools/wagglectl/import/text_decoder.cpp", "subprojects/graph_query/graph_query/values/unicode.cpp", "subprojects/graph_query/graph_query/temporal/zone_rules.cpp",
                   "subprojects/graph_query/graph_query/functions/apoc_dates.cpp"],
     r"boost/url": ["subprojects/base/base/url.cpp"],
-    r"pugixml": ["net/objects/bucket.cpp"],
+    r"pugixml": ["net/objects/xml_answer.hpp"],
     r"uchardet": ["tools/wagglectl/import/text_decoder.cpp"],
     r"cctz/": ["subprojects/base/base/datetime.cpp", "subprojects/graph_query/graph_query/temporal/zone_rules.cpp"],
     r"pcre2": ["subprojects/graph_query/graph_query/values/regex.cpp"],
